@@ -227,7 +227,9 @@ class AuthorizationTest {
             if (row.needed().contains("TOPIC") && !whole.contains(row.api())) {
                 int version = offered.getOrDefault(row.api(), List.of()).get(0);
                 AuthorizingCluster asked = row.api() == ApiKey.DELETE_TOPICS ? cluster(1) : cluster;
-                assertThat(asked.ask(row.api(), version, "also=u"))
+                // A share group needs an id of its own.
+                String group = row.settings().startsWith("groupId=") ? row.settings() : "";
+                assertThat(asked.ask(row.api(), version, "also=u " + group))
                         .containsOnlyOnce("Code=" + TOPIC_DENIED.code())
                         .containsPattern("=u\\b")
                         .containsPattern("=t\\b");

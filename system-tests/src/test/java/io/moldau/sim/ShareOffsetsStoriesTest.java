@@ -55,7 +55,8 @@ class ShareOffsetsStoriesTest {
         }
         assertThat(cluster.ask(ApiKey.INIT_PRODUCER_ID, 1, "transactionTimeoutMs=900000"))
                 .contains("producerId=7,");
-        assertThat(cluster.errors(ApiKey.ADD_PARTITIONS_TO_TXN, 3, "v3AndBelowProducerId=7")).isEmpty();
+        assertThat(cluster.errors(ApiKey.ADD_PARTITIONS_TO_TXN, 3, "v3AndBelowProducerId=7"))
+                .isEmpty();
         produce(1, "records=transactional");
         assertThat(alter("startOffset=0")).isEmpty();
         assertThat(describe("")).contains("lag=3,");

@@ -87,7 +87,8 @@ public final class DeleteShareGroupOffsetsHandler implements ApiHandler<DeleteSh
                 ? new DeleteShareGroupOffsetsResponseTopic(name, id, ErrorCode.NONE.code(), null)
                 : refused(
                         name,
-                        new ApiException(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "the group has no offsets of this topic"));
+                        new ApiException(
+                                ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "the group has no offsets of this topic"));
     }
 
     private static DeleteShareGroupOffsetsResponseTopic refused(String name, ApiException error) {

@@ -145,7 +145,8 @@ public final class DescribeShareGroupOffsetsHandler implements ApiHandler<Descri
             return refusal(id, new ApiException(found.error()));
         }
         List<DescribeShareGroupOffsetsRequestTopic> named = found.asked().topics();
-        List<DescribeShareGroupOffsetsRequestTopic> topics = named != null ? named : topicsOf(found.states().keySet());
+        List<DescribeShareGroupOffsetsRequestTopic> topics =
+                named != null ? named : topicsOf(found.states().keySet());
         Set<String> denied =
                 access.denied(Permission.DESCRIBE_TOPIC, topics, DescribeShareGroupOffsetsRequestTopic::topicName);
         List<DescribeShareGroupOffsetsResponseTopic> shown = new ArrayList<>();

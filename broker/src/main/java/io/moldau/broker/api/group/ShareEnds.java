@@ -94,17 +94,16 @@ public final class ShareEnds {
                 partitions.stream()
                         .map(id -> new ListShareEndsRequestPartition(id.topic(), id.partition()))
                         .toList());
-        clients.of(leader, address)
-                .send(Call.of(request, ListShareEndsResponse.class, TIMEOUT_MS, new RpcCallback<>() {
-                    @Override
-                    public void onResponse(ListShareEndsResponse response, int version) {
-                        done.accept(response.ends().size() == partitions.size() ? response.ends() : unavailable);
-                    }
+        clients.of(leader, address).send(Call.of(request, ListShareEndsResponse.class, TIMEOUT_MS, new RpcCallback<>() {
+            @Override
+            public void onResponse(ListShareEndsResponse response, int version) {
+                done.accept(response.ends().size() == partitions.size() ? response.ends() : unavailable);
+            }
 
-                    @Override
-                    public void onFailure(RpcFailure failure) {
-                        done.accept(unavailable);
-                    }
-                }));
+            @Override
+            public void onFailure(RpcFailure failure) {
+                done.accept(unavailable);
+            }
+        }));
     }
 }

@@ -42,8 +42,12 @@ public final class ListShareEndsHandler implements ApiHandler<ListShareEndsReque
                         Set.of(),
                         (partition, reader) -> new ListShareEndsResponseEnd(
                                 ErrorCode.NONE.code(),
-                                partition.reads().findOffset(reader, LATEST, ANY_EPOCH).offset()),
-                        (reader, error) -> new ListShareEndsResponseEnd(error.error().code(), -1))
+                                partition
+                                        .reads()
+                                        .findOffset(reader, LATEST, ANY_EPOCH)
+                                        .offset()),
+                        (reader, error) ->
+                                new ListShareEndsResponseEnd(error.error().code(), -1))
                 .run(
                         partitions,
                         request,

@@ -102,7 +102,8 @@ final class GroupDeletions {
 
     /** The group's own tombstone is the last, so that a deletion that is cut short can be repeated. */
     private List<GroupRecord> tombstones(String id, StoredShareGroup share) {
-        List<GroupRecord> records = new ArrayList<>(context.stored().shareStates().tombstones(id));
+        List<GroupRecord> records =
+                new ArrayList<>(context.stored().shareStates().tombstones(id));
         share.members().keySet().forEach(member -> records.add(new ShareGroupRecord.Member(id, member, null)));
         records.add(new ShareGroupRecord.Epochs(id, null));
         return records;

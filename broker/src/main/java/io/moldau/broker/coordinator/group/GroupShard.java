@@ -1,8 +1,5 @@
 package io.moldau.broker.coordinator.group;
 
-import io.moldau.broker.coordinator.group.record.StoredShareState;
-import io.moldau.broker.share.state.SharePartitionKey;
-import java.util.ArrayList;
 import io.moldau.broker.coordinator.ActiveCoordinator;
 import io.moldau.broker.coordinator.TransactionalProducer;
 import io.moldau.broker.coordinator.group.classic.ClassicGroups;
@@ -14,8 +11,10 @@ import io.moldau.broker.coordinator.group.consumer.ClassicMembers;
 import io.moldau.broker.coordinator.group.consumer.ConsumerGroups;
 import io.moldau.broker.coordinator.group.consumer.ConsumerPorts;
 import io.moldau.broker.coordinator.group.record.StoredGroups;
+import io.moldau.broker.coordinator.group.record.StoredShareState;
 import io.moldau.broker.coordinator.group.share.ShareGroups;
 import io.moldau.broker.coordinator.group.share.SharePorts;
+import io.moldau.broker.share.state.SharePartitionKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
 import io.moldau.protocol.message.ListGroupsResponse.ListedGroup;
@@ -25,6 +24,7 @@ import io.moldau.protocol.message.OffsetDeleteRequest;
 import io.moldau.protocol.message.OffsetDeleteResponse;
 import io.moldau.protocol.message.OffsetFetchRequest.OffsetFetchRequestGroup;
 import io.moldau.protocol.message.OffsetFetchResponse.OffsetFetchResponseGroup;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -160,7 +160,8 @@ public final class ShareStates {
     static StoredShareState fresh(ShardContext context, String topic, int leaderEpoch, long startOffset) {
         long nowMs = context.clock().wallMs();
         long stateEpoch = (context.random().nextLong() + nowMs) & Long.MAX_VALUE;
-        return new StoredShareState(topic, nowMs, leaderEpoch, 0, 0, new ShareState(stateEpoch, startOffset, List.of()));
+        return new StoredShareState(
+                topic, nowMs, leaderEpoch, 0, 0, new ShareState(stateEpoch, startOffset, List.of()));
     }
 
     /**
@@ -176,7 +177,8 @@ public final class ShareStates {
         context.stored().shareStates().forEach((key, stored) -> {
             if (now.isComplete()
                     && now.topic(key.topicId()) == null
-                    && stored.storedAtMs() <= Math.max(expiredMs, deletedAtMs.getOrDefault(stored.topic(), expiredMs))) {
+                    && stored.storedAtMs()
+                            <= Math.max(expiredMs, deletedAtMs.getOrDefault(stored.topic(), expiredMs))) {
                 records.add(new ShareStateRecord(key, null));
             }
         });

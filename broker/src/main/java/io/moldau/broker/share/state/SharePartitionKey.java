@@ -4,8 +4,7 @@ import io.moldau.protocol.wire.Uuid;
 import java.util.Comparator;
 
 /** One partition as one share group consumes it. */
-public record SharePartitionKey(String group, Uuid topicId, int partition)
-        implements Comparable<SharePartitionKey> {
+public record SharePartitionKey(String group, Uuid topicId, int partition) implements Comparable<SharePartitionKey> {
     private static final Comparator<SharePartitionKey> ORDER = Comparator.comparing(SharePartitionKey::group)
             .thenComparing(SharePartitionKey::topicId)
             .thenComparingInt(SharePartitionKey::partition);

@@ -20,6 +20,7 @@ public final class ShareStateBytes {
 
     private ShareStateBytes() {}
 
+    @SuppressWarnings("EnumOrdinal") // the ordinals are Kafka's ids of the states
     public static byte[] write(ShareState state) {
         ByteBuffer out = ByteBuffer.allocate(
                 Long.BYTES + MAX_VARINT_BYTES * (1 + 3 * state.ranges().size()));
@@ -29,7 +30,9 @@ public final class ShareStateBytes {
         for (Range range : state.ranges()) {
             put(out, range.firstOffset() - next);
             put(out, range.lastOffset() - range.firstOffset());
-            put(out, ((long) range.deliveryCount() << STATE_BITS) + range.state().ordinal());
+            put(
+                    out,
+                    ((long) range.deliveryCount() << STATE_BITS) + range.state().ordinal());
             next = range.lastOffset() + 1;
         }
         return Arrays.copyOf(out.array(), out.position());

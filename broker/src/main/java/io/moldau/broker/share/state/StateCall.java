@@ -9,7 +9,11 @@ import org.jspecify.annotations.Nullable;
  *     read: its id, which is one more than that of the store's read before
  * @param state null for a read
  */
-public record StateCall(SharePartitionKey key, int leaderEpoch, long sequence, @Nullable ShareState state) {
+public record StateCall(
+        SharePartitionKey key,
+        int leaderEpoch,
+        long sequence,
+        @Nullable ShareState state) {
     private static final int WRITE_BITS = 40;
 
     /** The sequence that a read hands out, which fences this one; never negative. */

@@ -235,10 +235,15 @@ class ShareStateModelTest {
 
         private void operate() {
             mustStay.clear();
-            fixture.state.shareStates().forEach((key, stored) -> ended.add(stored.state().stateEpoch()));
+            fixture.state
+                    .shareStates()
+                    .forEach((key, stored) -> ended.add(stored.state().stateEpoch()));
             switch (random.nextInt(3)) {
                 case 0 -> reset(List.of(new Reset("jobs", keys.get(0).topicId(), random.nextInt(2), 0)));
-                case 1 -> fixture.shard.shareOffsets().delete(GROUP, Set.of(keys.get(0).topicId()), (ids, error) -> {});
+                case 1 ->
+                    fixture.shard
+                            .shareOffsets()
+                            .delete(GROUP, Set.of(keys.get(0).topicId()), (ids, error) -> {});
                 default -> {
                     fixture.shard.deleteGroup(GROUP, error -> {});
                     reset(List.of());

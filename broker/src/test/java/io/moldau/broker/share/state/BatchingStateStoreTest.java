@@ -55,8 +55,9 @@ class BatchingStateStoreTest implements StateChannel {
     }
 
     private void answer(int request, ErrorCode error) {
-        inOneTask(() ->
-                sent.get(request).done().accept(StateReply.failed(sent.get(request).calls(), error)));
+        inOneTask(() -> sent.get(request)
+                .done()
+                .accept(StateReply.failed(sent.get(request).calls(), error)));
     }
 
     private List<Long> sequences(int request) {

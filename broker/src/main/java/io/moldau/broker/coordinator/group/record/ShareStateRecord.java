@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param stored null for a tombstone
  */
-public record ShareStateRecord(SharePartitionKey key, @Nullable StoredShareState stored) implements GroupRecord {
+public record ShareStateRecord(
+        SharePartitionKey key, @Nullable StoredShareState stored) implements GroupRecord {
     /** The version of the key: far from Kafka's, which count up from 0. */
     static final int TYPE = 20_100;
 

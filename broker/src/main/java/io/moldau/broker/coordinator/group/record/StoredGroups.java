@@ -166,7 +166,10 @@ public final class StoredGroups implements CoordinatorState<GroupRecord> {
 
     /** The ids of the share groups that are not hidden; a sorted copy. */
     public List<String> shareGroupIds() {
-        return shareGroups.keySet().stream().filter(id -> !contains(id)).sorted().toList();
+        return shareGroups.keySet().stream()
+                .filter(id -> !contains(id))
+                .sorted()
+                .toList();
     }
 
     /** All share groups, hidden or not, by id; a sorted copy. */

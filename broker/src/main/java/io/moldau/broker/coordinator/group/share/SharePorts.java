@@ -16,7 +16,10 @@ import java.util.function.Supplier;
  * @param disconnectTimeoutMs how long a member may be silent once its connection is closed; 0 for its session
  */
 public record SharePorts(
-        Supplier<MetadataImage> image, Supplier<FinalizedFeatures> features, Function<String, ShareSettings> settings, int disconnectTimeoutMs) {
+        Supplier<MetadataImage> image,
+        Supplier<FinalizedFeatures> features,
+        Function<String, ShareSettings> settings,
+        int disconnectTimeoutMs) {
 
     /** Whether the feature {@code share.version} is in force. */
     public boolean isOn() {
