@@ -70,7 +70,8 @@ final class Archiver {
     private void archive(List<Letter> letters) {
         for (Letter letter : letters) {
             // The log may have been truncated meanwhile.
-            for (long at = Math.max(letter.firstOffset(), window.start()); at <= letter.lastOffset() && at < window.end(); ) {
+            for (long at = Math.max(letter.firstOffset(), window.start());
+                    at <= letter.lastOffset() && at < window.end(); ) {
                 Run run = window.isolate(at, letter.lastOffset());
                 if (run.state == RecordState.ARCHIVING) {
                     window.change(run, RecordState.ARCHIVED, ports.nowMs());

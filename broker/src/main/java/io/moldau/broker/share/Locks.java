@@ -25,7 +25,8 @@ final class Locks {
      * @param mayRepeat whether it may say again what it has said, because it was told that the write had failed
      * @throws ApiException with the error for the member
      */
-    void check(String member, Acknowledgement batch, long floor, long sentEnd, boolean mayRepeat, ShareSettings settings) {
+    void check(
+            String member, Acknowledgement batch, long floor, long sentEnd, boolean mayRepeat, ShareSettings settings) {
         if (batch.lastOffset() < window.start()) {
             return;
         } else if (batch.lastOffset() >= window.end()) {
@@ -44,7 +45,9 @@ final class Locks {
                         throw new ApiException(
                                 ErrorCode.INVALID_RECORD_STATE, "the group has share.renew.acknowledge.enable=false");
                     }
-                } else if (!run.isVoid() && !(end <= floor && !run.isOpen()) && !(mayRepeat && repeats(run, member, type))) {
+                } else if (!run.isVoid()
+                        && !(end <= floor && !run.isOpen())
+                        && !(mayRepeat && repeats(run, member, type))) {
                     throw new ApiException(
                             ErrorCode.INVALID_RECORD_STATE,
                             run.state == RecordState.ACQUIRED

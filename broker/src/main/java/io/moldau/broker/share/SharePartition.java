@@ -162,7 +162,9 @@ final class SharePartition {
         attachment.askedMs = nowMs;
         Acquired acquired = Acquired.NOTHING;
         Window window = delivery == null ? null : delivery.window();
-        if (window != null && limits.maxRecords() > 0 && Math.max(afterWrite, attachment.afterWrite) <= window.stored()) {
+        if (window != null
+                && limits.maxRecords() > 0
+                && Math.max(afterWrite, attachment.afterWrite) <= window.stored()) {
             followLog(window, nowMs);
             ShareSettings settings = settings();
             long fairShare = turns.fairShare(settings, nowMs);
@@ -217,7 +219,8 @@ final class SharePartition {
         if (delivery == null) {
             done.run();
         } else {
-            delivery.writer().await(delivery.locks().releaseAll(member, settings(), ports.nowMs()), error -> done.run());
+            delivery.writer()
+                    .await(delivery.locks().releaseAll(member, settings(), ports.nowMs()), error -> done.run());
             settle();
         }
     }
@@ -341,7 +344,8 @@ final class SharePartition {
             }
             if (head == null && !run.state.isDone()) {
                 long untilMs = holder != null || run.untilMs > nowMs ? run.untilMs + toWall : -1;
-                head = new ShareStatus.Head(run.first, run.state, holder, run.sinceMs + toWall, untilMs, run.deliveries);
+                head = new ShareStatus.Head(
+                        run.first, run.state, holder, run.sinceMs + toWall, untilMs, run.deliveries);
             }
             lag += run.state.isDone() ? 0 : run.size();
             letters += run.state == RecordState.ARCHIVING ? run.size() : 0;

@@ -3,17 +3,16 @@ package io.moldau.broker.share;
 import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.share.state.ShareStateStore;
 import io.moldau.config.ShareSettings;
+import io.moldau.protocol.metrics.Counters;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Function;
 
 /**
  * What the share partitions of one loop have in common.
  *
  * @param cursor for one walk at a time
- * @param counts by the ordinal of {@link ShareCount}; only the loop writes them
  */
 record SharePorts(
         Loop loop,
@@ -23,13 +22,13 @@ record SharePorts(
         DeadLetters letters,
         Function<String, ShareSettings> settings,
         BatchCursor cursor,
-        AtomicLongArray counts) {
+        Counters<ShareCount> counts) {
 
     long nowMs() {
         return clock.monotonicMs();
     }
 
     void count(ShareCount what, long amount) {
-        counts.lazySet(what.ordinal(), counts.get(what.ordinal()) + amount);
+        counts.add(what, amount);
     }
 }

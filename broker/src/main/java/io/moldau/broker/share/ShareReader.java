@@ -113,8 +113,9 @@ final class ShareReader {
         for (int reads = 0; reads < MAX_READS && from >= 0 && from < end(settings) && !loading; reads++) {
             boolean warm = warmBytes > 0 && from >= warmFirst && from <= warmLast && ports.nowMs() < warmUntilMs;
             int maxBytes = (int) Math.max(0, Math.min(limits.maxBytes(), warm ? warmBytes : MAX_BYTES));
-            ReadResult result =
-                    partition.reads().read(new ReadRequest(reader, from, -1, -1, -1, maxBytes, limits.minOneBatch(), warm));
+            ReadResult result = partition
+                    .reads()
+                    .read(new ReadRequest(reader, from, -1, -1, -1, maxBytes, limits.minOneBatch(), warm));
             ColdRead cold = result.slice().coldRead();
             if (result.isUrgent()) {
                 return Acquired.failed(result.isError() ? result.error() : ErrorCode.NOT_LEADER_OR_FOLLOWER);
@@ -128,6 +129,10 @@ final class ShareReader {
                 dryAt = from;
                 listen();
                 break;
+            }
+            if (warm && result.slice().sizeInBytes() < maxBytes) {
+                // Its file ends here, and the next one is not loaded.
+                warmBytes = result.slice().sizeInBytes();
             }
             Acquired acquired = walk(result, from, end(settings), acquisition, warm);
             if (!acquired.isEmpty() || acquired.error() != ErrorCode.NONE) {

@@ -10,15 +10,15 @@ import io.moldau.config.ShareSettings;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.metrics.Counters;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.wire.Uuid;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +56,7 @@ public final class ShareShard {
                 letters,
                 settings,
                 new BatchCursor(CURSOR_BYTES),
-                new AtomicLongArray(ShareCount.values().length));
+                new Counters<>(ShareCount.class));
     }
 
     /** The loop that owns the partitions; any thread may ask. */
@@ -112,10 +112,15 @@ public final class ShareShard {
 
     /** The share partitions whose state is loaded. */
     public List<ShareStatus> status() {
-        return List.copyOf(partitions.values()).stream()
-                .map(SharePartition::status)
-                .filter(Objects::nonNull)
-                .toList();
+        List<ShareStatus> all = new ArrayList<>();
+        // One that finds its leadership gone leaves the map.
+        for (SharePartition partition : List.copyOf(partitions.values())) {
+            ShareStatus status = partition.status();
+            if (status != null) {
+                all.add(status);
+            }
+        }
+        return all;
     }
 
     /** One share partition; null unless its state is loaded. */
@@ -126,7 +131,7 @@ public final class ShareShard {
 
     /** A total since the broker's start; any thread may ask. */
     public long count(ShareCount what) {
-        return ports.counts().get(what.ordinal());
+        return ports.counts().get(what);
     }
 
     private @Nullable SharePartition find(SharePartitionKey key) {

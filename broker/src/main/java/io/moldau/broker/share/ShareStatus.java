@@ -1,14 +1,14 @@
 package io.moldau.broker.share;
 
-import io.moldau.protocol.runtime.Gather;
-import io.moldau.protocol.runtime.Loop;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.List;
 import io.moldau.broker.share.state.RecordState;
 import io.moldau.broker.share.state.SharePartitionKey;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.runtime.Gather;
+import io.moldau.protocol.runtime.Loop;
+import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,12 +44,16 @@ public record ShareStatus(
     }
 
     /** Collects the share partitions of some groups from their loops. Begins and ends on {@code loop}. */
-    public static void gather(List<ShareShard> shards, Predicate<String> groups, Loop loop, Consumer<List<ShareStatus>> done) {
+    public static void gather(
+            List<ShareShard> shards, Predicate<String> groups, Loop loop, Consumer<List<ShareStatus>> done) {
         Gather.<ShareShard, List<ShareStatus>>each(
                 loop,
                 shards,
                 (shard, found) -> shard.loop().execute(() -> found.accept(shard.status())),
-                all -> done.accept(all.stream().flatMap(List::stream).filter(each -> groups.test(each.key().group())).toList()));
+                all -> done.accept(all.stream()
+                        .flatMap(List::stream)
+                        .filter(each -> groups.test(each.key().group()))
+                        .toList()));
     }
 
     /**

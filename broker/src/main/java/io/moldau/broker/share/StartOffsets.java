@@ -6,9 +6,9 @@ import io.moldau.broker.partition.Reader;
 import io.moldau.config.ShareSettings;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
 
 /** Finds where a group begins in a partition, by {@code share.auto.offset.reset}. Stateless. */
@@ -18,7 +18,8 @@ final class StartOffsets {
     private StartOffsets() {}
 
     /** @param done runs on the loop, now or later, with the offset or the error */
-    static void find(Partition partition, ShareSettings.Start start, SharePorts ports, BiConsumer<Long, ErrorCode> done) {
+    static void find(
+            Partition partition, ShareSettings.Start start, SharePorts ports, BiConsumer<Long, ErrorCode> done) {
         if (start.kind() == ShareSettings.Start.Kind.EARLIEST) {
             done.accept(partition.log().logStartOffset(), ErrorCode.NONE);
         } else if (start.kind() == ShareSettings.Start.Kind.LATEST) {
@@ -29,8 +30,11 @@ final class StartOffsets {
             if (cold == null) {
                 lookUp(partition, timestamp, done);
             } else {
-                ports.readThreads()
-                        .run(Executors.callable(cold), ports.loop(), (none, refused) -> lookUp(partition, timestamp, done));
+                Callable<Boolean> load = () -> {
+                    cold.run();
+                    return true;
+                };
+                ports.readThreads().run(load, ports.loop(), (loaded, refused) -> lookUp(partition, timestamp, done));
             }
         }
     }

@@ -84,7 +84,8 @@ final class StateWriter {
             long sequence = window.beginWrite();
             inFlight++;
             ports.count(ShareCount.WRITES, 1);
-            ports.store().write(key, leaderEpoch, sequence, window.state(stateEpoch), error -> onWritten(sequence, error));
+            ports.store()
+                    .write(key, leaderEpoch, sequence, window.state(stateEpoch), error -> onWritten(sequence, error));
         }
     }
 

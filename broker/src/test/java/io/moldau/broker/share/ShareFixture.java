@@ -28,6 +28,8 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
@@ -223,7 +225,7 @@ final class ShareFixture {
     }
 
     /** The offsets of the records in a slice, as a client finds them. Closes the slice. */
-    static TreeSet<Long> offsetsIn(LogSlice slice) {
+    static NavigableSet<Long> offsetsIn(LogSlice slice) {
         var offsets = new TreeSet<Long>();
         try (slice;
                 var reader = new RecordReader(1 << 20)) {
@@ -241,12 +243,12 @@ final class ShareFixture {
     }
 
     /** The offsets of the records that the log has. */
-    TreeSet<Long> offsets() {
+    Set<Long> offsets() {
         Log log = log();
         var offsets = new TreeSet<Long>();
         for (long next = log.logStartOffset(); next < log.endOffset(); ) {
             long from = next;
-            TreeSet<Long> found = offsetsIn(on(() -> log.read(from, 1 << 20, log.endOffset(), true)));
+            NavigableSet<Long> found = offsetsIn(on(() -> log.read(from, 1 << 20, log.endOffset(), true)));
             offsets.addAll(found.tailSet(from));
             next = found.isEmpty() ? next + 1 : Math.max(next, found.last()) + 1;
         }

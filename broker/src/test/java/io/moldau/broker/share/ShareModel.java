@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -86,11 +87,16 @@ final class ShareModel {
         this.compacts = random.nextBoolean();
         this.wantsLetters = random.nextBoolean();
         Object[] keys = {
-            "share.record.lock.duration.ms", LOCK_MS,
-            "share.partition.max.record.locks", 100,
-            "share.delivery.count.limit", random.nextInt(2, 7),
-            "share.isolation.level", random.nextBoolean() ? "read_committed" : "read_uncommitted",
-            "moldau.share.redelivery.backoff.ms", random.nextInt(3) == 0 ? 100 : 0
+            "share.record.lock.duration.ms",
+            LOCK_MS,
+            "share.partition.max.record.locks",
+            100,
+            "share.delivery.count.limit",
+            random.nextInt(2, 7),
+            "share.isolation.level",
+            random.nextBoolean() ? "read_committed" : "read_uncommitted",
+            "moldau.share.redelivery.backoff.ms",
+            random.nextInt(3) == 0 ? 100 : 0
         };
         this.settings = ShareFixture.settings(keys);
         keys[1] = bug == Bug.ENDS_LOCKS_EARLY ? LOCK_MS / 2 : keys[1];
@@ -205,7 +211,8 @@ final class ShareModel {
 
     private void elect(int next) {
         epoch++;
-        if (brokers.get(next).broker.find(ZERO).role().leaderEpoch() < epoch - 1 || epoch > 1 && random.nextBoolean()) {
+        if (brokers.get(next).broker.find(ZERO).role().leaderEpoch() < epoch - 1
+                || (epoch > 1 && random.nextBoolean())) {
             // A broker that misses an epoch cannot know who has led in it.
             epoch++;
             holds.get(next).clear();
@@ -223,7 +230,8 @@ final class ShareModel {
         long producer = random.nextInt(3) == 0 ? random.nextInt(1, 3) : RecordBatch.NO_PRODUCER_ID;
         long first = brokers.get(0).log().endOffset();
         for (ShareFixture broker : brokers) {
-            RecordBatch batch = KeyedBatches.of(CompressionType.NONE, time.clock().wallMs(), records);
+            RecordBatch batch =
+                    KeyedBatches.of(CompressionType.NONE, time.clock().wallMs(), records);
             if (producer >= 0) {
                 batch.setProducerState(producer, (short) 0, sequences.getOrDefault(producer, 0));
                 batch.setTransactional(false);
@@ -248,7 +256,8 @@ final class ShareModel {
         ShareStatus status = broker.status();
         if (status != null) {
             int most = settings.maxLocks() + MAX_BATCH;
-            int locks = status.locksByMember().values().stream().mapToInt(n -> n).sum();
+            int locks =
+                    status.locksByMember().values().stream().mapToInt(n -> n).sum();
             check(locks <= most, "too many locks", locks);
             long bound = settings.backoffMs() > 0 ? Window.MAX_RUNS : 4L * most + 2 * status.unwrittenLetters();
             check(status.inFlightRanges() <= bound, "too many ranges", status.inFlightRanges());
@@ -420,13 +429,14 @@ final class ShareModel {
             });
             for (long offset : valid) {
                 int count = locks.get(offset).deliveryCount();
-                long waitMs = said.get(offset) == Acknowledgement.RELEASE ? settings.backoffMs(count) : Integer.MAX_VALUE;
+                long waitMs =
+                        said.get(offset) == Acknowledgement.RELEASE ? settings.backoffMs(count) : Integer.MAX_VALUE;
                 boolean renews = said.get(offset) == Acknowledgement.RENEW;
                 locks.put(offset, new Hold(renews ? this : null, time.nowMs() + (renews ? LOCK_MS : waitMs), count));
             }
         }
 
-        private List<Acknowledgement> batches(TreeMap<Long, Byte> said) {
+        private List<Acknowledgement> batches(NavigableMap<Long, Byte> said) {
             List<Acknowledgement> batches = new ArrayList<>();
             for (Long first = said.ceilingKey(0L); first != null; ) {
                 long start = first;
@@ -434,7 +444,8 @@ final class ShareModel {
                 while (said.containsKey(start + size)) {
                     size++;
                 }
-                boolean uniform = Set.copyOf(said.subMap(start, start + size).values()).size() == 1;
+                boolean uniform =
+                        Set.copyOf(said.subMap(start, start + size).values()).size() == 1;
                 byte[] types = new byte[uniform ? 1 : size];
                 for (int i = 0; i < types.length; i++) {
                     types[i] = said.get(start + i);

@@ -235,7 +235,8 @@ class SharePartitionTest {
 
     @Test
     void beginsInTheBucketAndWaitsForItsRecords() {
-        fixture = new ShareFixture(time, BROKER, store, "segment.bytes", "" + (Batches.of(4, 0).sizeInBytes() + 1));
+        fixture = new ShareFixture(
+                time, BROKER, store, "segment.bytes", "" + (Batches.of(4, 0).sizeInBytes() + 1));
         fixture.settings = settings("share.auto.offset.reset", "by_duration:PT1H");
         produce(4, 4);
         Log log = fixture.log();
@@ -243,12 +244,14 @@ class SharePartitionTest {
         fixture.loop.call(log::flush);
         time.advance(1_000);
         fixture.loop.call(() -> log.tier().attach(() -> bucket));
-        var deleted = fixture.on(() -> log.tier().deleteLocalBelow(4, log.config().segments()));
+        var deleted =
+                fixture.on(() -> log.tier().deleteLocalBelow(4, log.config().segments()));
         time.advance(1_000);
         assertThat(deleted).isCompletedWithValue(1);
 
         assertThat(ann.fetch()).isEmpty();
-        fixture.on(() -> bucket.lookup.complete(new TimestampedOffset(time.clock().wallMs(), 1, 0)));
+        fixture.on(
+                () -> bucket.lookup.complete(new TimestampedOffset(time.clock().wallMs(), 1, 0)));
         assertThat(ann.fetch()).isEmpty();
         assertThat(store.state.startOffset()).isOne();
         int wakes = ann.wakes;
@@ -429,7 +432,8 @@ class SharePartitionTest {
     @Test
     void aLogThatEndsBelowTheStateLosesNoNewRecord() {
         produce(3);
-        store.state = new ShareState(0, 2, List.of(range(2, 2, RecordState.AVAILABLE, 1), range(3, 9, RecordState.ACKNOWLEDGED, 1)));
+        store.state = new ShareState(
+                0, 2, List.of(range(2, 2, RecordState.AVAILABLE, 1), range(3, 9, RecordState.ACKNOWLEDGED, 1)));
         assertThat(ann.fetch()).isEqualTo("2-2#2");
         produce(2);
         assertThat(ann.fetch()).isEqualTo("3-4#1");
@@ -449,6 +453,15 @@ class SharePartitionTest {
         assertThat(pending).containsExactly(NOT_LEADER_OR_FOLLOWER);
         assertThat(bob.wakes).isEqualTo(wakes + 1);
         assertThat(bob.fetch()).isEqualTo("NOT_LEADER_OR_FOLLOWER");
+    }
+
+    @Test
+    void aLeaderThatHasMissedAnEpochReadsTheStateAgain() {
+        produce(2, 2, 2);
+        assertThat(ann.fetch(1)).isEqualTo("0-1#1");
+        store.state = new ShareState(0, 4, List.of());
+        elect(2, BROKER);
+        assertThat(ann.fetch()).isEqualTo("4-5#1");
     }
 
     @Test
