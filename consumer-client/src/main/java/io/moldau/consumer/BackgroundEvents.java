@@ -3,6 +3,7 @@ package io.moldau.consumer;
 import io.moldau.consumer.ConsumeException.Reason;
 import io.moldau.consumer.fetch.PartitionEvent;
 import io.moldau.consumer.group.GroupEvent;
+import io.moldau.consumer.share.ShareEvent;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the loop and the user's thread share: events in their order, a wake-up, and the failure of the loop. The loop
- * adds events and never waits; the user's thread takes them. An event is a {@link PartitionEvent} or a
- * {@link GroupEvent}.
+ * adds events and never waits; the user's thread takes them. An event is a {@link PartitionEvent}, a
+ * {@link GroupEvent} or a {@link ShareEvent}.
  *
  * <p>The queue has no bound of its own. Each partition has at most a few fetched responses here, which the fetcher
  * counts, and one other event for each start; events of the group follow a rebalance or a commit.
@@ -53,6 +54,11 @@ final class BackgroundEvents {
 
     /** Loop only. */
     void add(GroupEvent event) {
+        queue.add(event);
+    }
+
+    /** Loop only. */
+    void add(ShareEvent event) {
         queue.add(event);
     }
 

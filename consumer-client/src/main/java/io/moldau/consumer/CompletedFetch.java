@@ -2,6 +2,7 @@ package io.moldau.consumer;
 
 import io.moldau.consumer.ConsumeException.Reason;
 import io.moldau.consumer.fetch.PartitionEvent;
+import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.record.BatchDefect;
 import io.moldau.protocol.record.InvalidBatchException;
 import io.moldau.protocol.record.LogRecord;
@@ -97,7 +98,7 @@ final class CompletedFetch<K, V> {
             }
             position = record.offset();
             recordBytes = size(record);
-            ConsumerRecord<K, V> result = deserialize(record);
+            ConsumerRecord<K, V> result = deserialize(fetched.partition(), record, timestampType, leaderEpoch, keys, values);
             position = record.offset() + 1;
             returned++;
             return result;
@@ -110,7 +111,7 @@ final class CompletedFetch<K, V> {
         }
     }
 
-    private static long size(LogRecord record) {
+    static long size(LogRecord record) {
         long size = (long) size(record.key()) + size(record.value());
         for (int i = 0; i < record.headers().size(); i++) {
             RecordHeader header = record.headers().get(i);
@@ -159,12 +160,11 @@ final class CompletedFetch<K, V> {
         records = reader.read(batch);
     }
 
-    private ConsumerRecord<K, V> deserialize(LogRecord record) {
-        String topic = fetched.partition().topic();
+    static <K, V> ConsumerRecord<K, V> deserialize(TopicPartition partition, LogRecord record, TimestampType timestampType, int leaderEpoch, Deserializer<? extends K> keys, Deserializer<? extends V> values) {
+        String topic = partition.topic();
         try {
             return new ConsumerRecord<>(
-                    fetched.partition(),
-                    record.offset(),
+                    partition, record.offset(),
                     record.timestamp(),
                     timestampType,
                     leaderEpoch,
@@ -173,7 +173,7 @@ final class CompletedFetch<K, V> {
                     copy(record.headers()));
         } catch (RuntimeException e) {
             throw new ConsumeException(
-                    Reason.DESERIALIZATION, fetched.partition(), "cannot deserialize offset " + record.offset(), e);
+                    Reason.DESERIALIZATION, partition, "cannot deserialize offset " + record.offset(), e);
         }
     }
 

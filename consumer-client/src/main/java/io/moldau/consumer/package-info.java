@@ -5,8 +5,8 @@
  * <ul>
  *   <li>the user's thread runs this package: it takes events from the loop, revokes and assigns partitions,
  *       decompresses and deserializes records, and waits for results;
- *   <li>the loop runs {@link io.moldau.consumer.fetch} and {@link io.moldau.consumer.group}, which know nothing of this
- *       one.
+ *   <li>the loop runs {@link io.moldau.consumer.fetch} and {@link io.moldau.consumer.group}, or for a share consumer
+ *       {@link io.moldau.consumer.share}, which know nothing of this one.
  * </ul>
  *
  * <p>The user's thread posts tasks to the loop; the loop answers with events in a queue, the only object that
