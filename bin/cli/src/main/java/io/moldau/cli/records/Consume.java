@@ -38,9 +38,12 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         description = {
             "Prints the records of a topic, and waits for more unless --exit or --max says otherwise.",
-            "With --group it reads the partitions that the group assigns to it, and commits what it has printed."
+            "With --group it reads the partitions that the group assigns to it, and commits what it has printed.",
+            "With --share it takes records from a queue, and accepts what it has printed."
         })
 public final class Consume extends ClusterCommand {
+
+    private static final int USUAL_POLL_RECORDS = 500;
 
     @Parameters(paramLabel = "<topic>", arity = "1..*", description = "Topics to read; several only with --group")
     private List<String> topics = new ArrayList<>();
@@ -50,6 +53,9 @@ public final class Consume extends ClusterCommand {
             paramLabel = "<group>",
             description = "Read as a member of this group, from its committed offsets")
     private @Nullable String group;
+
+    @Option(names = "--share", description = "The group is a share group: its members take records from the same partitions")
+    private boolean share;
 
     @Option(
             names = {"-r", "--regex"},
@@ -104,6 +110,7 @@ public final class Consume extends ClusterCommand {
 
     private final RecordReader.Factory readers;
     private final GroupReader.Factory groupReaders;
+    private final GroupReader.Factory shareReaders;
 
     /** Parses {@link StartPosition}s in the zone of this machine. */
     static final class PositionConverter implements ITypeConverter<StartPosition> {
@@ -123,13 +130,22 @@ public final class Consume extends ClusterCommand {
     /** A command that prints to {@code console}. */
     public Consume(
             Console console, AdminFactory admins, RecordReader.Factory readers, GroupReader.Factory groupReaders) {
+        this(console, admins, readers, groupReaders, all -> new ShareConsumerReader(all, console.err()));
+    }
+
+    Consume(Console console, AdminFactory admins, RecordReader.Factory readers, GroupReader.Factory groupReaders, GroupReader.Factory shareReaders) {
         super(console, admins);
+        this.shareReaders = shareReaders;
         this.readers = readers;
         this.groupReaders = groupReaders;
     }
 
     @Override
     public Integer call() {
+        if (share) {
+            consumeInShareGroup();
+            return 0;
+        }
         if (from != null && tail != null) {
             throw new Failure("use either --from or --tail, not both");
         }
@@ -168,9 +184,7 @@ public final class Consume extends ClusterCommand {
         }
         Pattern pattern = regex ? pattern() : null;
         if (pattern == null) {
-            try (Admin admin = connect(consumerProperties())) {
-                topics.forEach(topic -> TopicFinder.find(admin, topic));
-            }
+            requireTopics();
         }
         GroupReader reader = groupReaders.apply(all);
         if (pattern == null) {
@@ -179,6 +193,41 @@ public final class Consume extends ClusterCommand {
             reader.subscribe(pattern);
         }
         new GroupConsumeLoop(console, reader, printer()::print, max, exit, PartitionConsumeLoop.FOREVER).run();
+    }
+
+    private void consumeInShareGroup() {
+        if (group == null) {
+            throw new Failure("--share needs --group");
+        }
+        if (from != null || tail != null) {
+            throw new Failure("--from and --tail do not work with --share: a new group starts where its setting"
+                    + " share.auto.offset.reset says, and moldau group reset moves it");
+        }
+        if (regex || !only.isEmpty()) {
+            throw new Failure("--regex and --partition do not work with --share, which takes whole topics by name");
+        }
+        if (exit) {
+            throw new Failure("--exit does not work with --share: records may return to a queue at any time; use --max");
+        }
+        Map<String, String> all = consumerProperties();
+        all.put("group.id", group);
+        // Only records that were printed are accepted.
+        all.put("share.acknowledgement.mode", "explicit");
+        if (max != Long.MAX_VALUE) {
+            // A record that is locked and not printed has used up one of its deliveries.
+            all.putIfAbsent("share.acquire.mode", "record_limit");
+            all.putIfAbsent("max.poll.records", Long.toString(Math.max(1, Math.min(max, USUAL_POLL_RECORDS))));
+        }
+        requireTopics();
+        GroupReader reader = shareReaders.apply(all);
+        reader.subscribe(topics);
+        new GroupConsumeLoop(console, reader, printer()::print, max, false, PartitionConsumeLoop.FOREVER).run();
+    }
+
+    private void requireTopics() {
+        try (Admin admin = connect(consumerProperties())) {
+            topics.forEach(topic -> TopicFinder.find(admin, topic));
+        }
     }
 
     private Pattern pattern() {

@@ -191,7 +191,7 @@ public final class GroupConsumerReader implements GroupReader {
      * Repeats a call that a wake-up has interrupted: wake-ups are meant for polls, and printed records must be
      * committed.
      */
-    private static <T> T uninterrupted(Supplier<T> call) {
+    static <T> T uninterrupted(Supplier<T> call) {
         while (true) {
             try {
                 return call.get();
