@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class ConsumeTest {
@@ -19,6 +20,7 @@ class ConsumeTest {
     private final FakeTopic topic = new FakeTopic(2);
     private final Map<String, String> adminProperties = new HashMap<>();
     private final FakeGroup group = new FakeGroup();
+    private final FakeGroup shareGroup = new FakeGroup();
 
     ConsumeTest() {
         for (int i = 0; i < 5; i++) {
@@ -204,6 +206,34 @@ class ConsumeTest {
                         "moldau group reset sets other " + "offsets");
     }
 
+    @Test
+    void aShareMemberAcceptsOnlyWhatItPrints() {
+        List<Incoming> records = LongStream.range(0, 3)
+                .mapToObj(offset -> new Incoming("t", 0, offset, 7, null, ("v" + offset).getBytes(UTF_8), List.of()))
+                .toList();
+        shareGroup.polls.add(records);
+
+        assertThat(run("t", "u", "--share", "--group", "g", "--max", "2")).isZero();
+
+        assertThat(console.out().lines()).containsExactly("v0", "v1");
+        assertThat(shareGroup.committed).isEqualTo(records.subList(0, 2));
+        assertThat(shareGroup.closed).isTrue();
+        assertThat(shareGroup.properties)
+                .containsEntry("share.acknowledgement.mode", "explicit")
+                .containsEntry("share.acquire.mode", "record_limit")
+                .containsEntry("max.poll.records", "2");
+    }
+
+    @Test
+    void aShareMemberRefusesFlagsThatNeedAPosition() {
+        assertThat(run("t", "--share")).isOne();
+        assertThat(console.err()).contains("--share needs --group");
+        for (String flag : List.of("--from=beginning", "--tail=1", "--partition=0", "--regex", "--exit")) {
+            assertThat(run("t", "--share", "--group", "g", flag)).as(flag).isOne();
+        }
+        assertThat(console.err().lines().filter(line -> line.contains("not work with --share"))).hasSize(5);
+    }
+
     private int run(String... arguments) {
         return console.run(
                 c -> new Consume(
@@ -213,7 +243,7 @@ class ConsumeTest {
                             return new FakeAdmin().topic("t", 2).topic("u", 1);
                         },
                         properties -> topic,
-                        group::open),
+                        group::open, shareGroup::open),
                 arguments);
     }
 }
