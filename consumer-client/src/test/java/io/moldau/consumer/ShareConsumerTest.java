@@ -291,7 +291,7 @@ class ShareConsumerTest {
     }
 
     private static PartitionData.Builder row() {
-        return PartitionData.builder().currentLeader(new ShareFetchResponse.LeaderIdAndEpoch(-1, -1));
+        return PartitionData.builder().records(new MemoryRecords(Unpooled.EMPTY_BUFFER)).currentLeader(new ShareFetchResponse.LeaderIdAndEpoch(-1, -1));
     }
 
     private void offerShareGroups() {

@@ -29,7 +29,9 @@ class LibrariesIT {
             Pattern.compile("```java\n([^`]*public class (\\w+)[^`]*)```\n[^`]*```text\n([^`]*)```");
 
     @RegisterExtension
-    static final BrokerFixture BROKER = BrokerFixture.shared(BrokerKind.underTest());
+    static final BrokerFixture BROKER = BrokerFixture.underTest(broker -> broker.with("group.initial.rebalance.delay.ms", "0")
+            .with("offsets.topic.num.partitions", "4")
+            .with("moldau.share.version", "1"));
 
     private static LibraryPrograms programs;
 
@@ -56,6 +58,9 @@ class LibrariesIT {
         programs.compile(directory, directory, "-Xlint:all,-path", "-Werror");
 
         for (MatchResult example : examples) {
+            if (BrokerKind.underTest() != BrokerKind.MOLDAU && example.group(1).contains("ShareConsumer")) {
+                continue; // Kafka 3.9 has no share groups
+            }
             assertThat(programs.run(directory, example.group(2), BROKER.bootstrap()))
                     .as(example.group(2))
                     .isEqualTo(example.group(3));
