@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * only, {@code -Dsim.log=INFO} with the logs of the brokers
  *   <li>every eleventh seed runs on a quorum, without ZooKeeper; with {@code -Dsim.quorum.every=1} all do
  *   <li>every seventeenth seed has tiered topics
+ *   <li>every nineteenth seed is a {@link ShareSimulation}
  * </ul>
  */
 @ExtendWith(QuietLog.class)
@@ -23,10 +24,11 @@ class SimulationTest {
 
     private static final int SEEDS = Integer.getInteger("sim.seeds", 1_000);
     private static final int TIERED_EVERY = 17;
+    private static final int SHARED_EVERY = 19;
 
     @Test
     void noSeedBreaksAnInvariant() throws InterruptedException, ExecutionException {
-        Seeds.run("SimulationTest", SEEDS, SimulationTest::simulation);
+        Seeds.run("SimulationTest", SEEDS, seed -> seed % SHARED_EVERY == 0 ? new ShareSimulation(seed) : simulation(seed));
     }
 
     static Simulation simulation(long seed) {

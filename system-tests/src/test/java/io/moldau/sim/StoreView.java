@@ -118,6 +118,13 @@ final class StoreView {
                 .orElse(LeaderAndIsr.NO_LEADER);
     }
 
+    /** The stored leader epoch of a partition; -1 if there is none. */
+    int leaderEpoch(TopicPartition id) {
+        return tree.read(StorePaths.partitionState(id.topic(), id.partition()), null)
+                .map(node -> PartitionStateNode.decode(id, node).leaderEpoch())
+                .orElse(-1);
+    }
+
     List<Integer> replicas(TopicPartition id) {
         return assignment(id).map(Assignment::replicas).orElse(List.of());
     }

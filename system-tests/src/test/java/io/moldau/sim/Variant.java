@@ -72,7 +72,7 @@ record Variant(
      * The log cleaner runs all the time, and also compacts {@code __consumer_offsets}, which is large enough after a
      * second or two.
      */
-    private static final Map<String, String> BUSY_CLEANER = Map.of(
+    static final Map<String, String> BUSY_CLEANER = Map.of(
             "log.cleaner.enable", "true",
             "log.cleaner.backoff.ms", "100",
             "log.cleaner.min.cleanable.ratio", "0.1",

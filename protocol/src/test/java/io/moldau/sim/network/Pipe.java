@@ -81,8 +81,7 @@ final class Pipe {
                             listener.arrives(from.host().name(), to.host().name(), frame));
         }
         Object connection = requests ? this : to.outgoing();
-        return network.tamper()
-                .arrives(connection, from.host().name(), to.host().name(), requests, frame);
+        return network.pass(connection, from.host().name(), to.host().name(), requests, frame);
     }
 
     /** Describes a frame for the trace. */

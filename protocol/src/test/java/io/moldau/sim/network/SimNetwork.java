@@ -32,6 +32,7 @@ public final class SimNetwork {
     private final List<RequestListener> requestListeners = new ArrayList<>();
     private @Nullable SimHost only;
     private Tamper tamper = Tamper.NONE;
+    private Tamper watcher = Tamper.NONE;
 
     public SimNetwork(Timeline timeline) {
         this.timeline = timeline;
@@ -45,6 +46,11 @@ public final class SimNetwork {
     /** Passes every frame through {@code tamper}, to plant bugs for the checkers to find. */
     public void tamperWith(Tamper newTamper) {
         tamper = newTamper;
+    }
+
+    /** Shows every frame to {@code newWatcher} as the client has sent it, or gets it: a planted bug is the server's. */
+    public void watchWith(Tamper newWatcher) {
+        watcher = newWatcher;
     }
 
     /** Shows each request to {@code listener} when it arrives. */
@@ -64,8 +70,11 @@ public final class SimNetwork {
         return requestListeners;
     }
 
-    Tamper tamper() {
-        return tamper;
+    /** The frame that arrives instead of this one. */
+    ByteBuf pass(Object connection, String from, String to, boolean request, ByteBuf frame) {
+        Tamper first = request ? watcher : tamper;
+        Tamper second = request ? tamper : watcher;
+        return second.arrives(connection, from, to, request, first.arrives(connection, from, to, request, frame));
     }
 
     /** Cuts the link from one host to the other; the opposite direction does not change. */

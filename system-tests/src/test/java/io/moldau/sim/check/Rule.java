@@ -43,6 +43,13 @@ public enum Rule {
     NO_ORPHAN_STAYS("objects or unfinished uploads that nothing needs stay after the faults"),
     BUCKET_DELAYS_NO_WRITE("a producer waits for the bucket"),
     TIME_FINDS_FIRST("a look-up by time has not found the first record of that time"),
+    EACH_IS_DELIVERED("a share group has given up a record that is not accepted, rejected or over its limit"),
+    DELIVERY_LIMIT("a record was delivered more often than its share group allows"),
+    ONE_HOLDER("a leader has delivered a record that it had locked for a member"),
+    FINISHED_STAYS("a record has come again after its acceptance or rejection was confirmed"),
+    NO_ABORTED_DELIVERY("a read_committed share group has delivered an aborted record"),
+    DEAD_LETTER_ARRIVES("a record that a share group has given up has no dead letter"),
+    QUEUE_EMPTIES("a share group's start offset does not reach the end of the log after the faults"),
     HISTORY("the writes and reads of the clients contradict each other"),
 
     // The quorum: the first four are those of Figure 3 of the Raft paper.

@@ -62,6 +62,7 @@ public final class SimOperator {
     private static final int LAST_DELETE_BY_NAMES = 5;
 
     private static final byte TOPIC = 2;
+    private static final byte GROUP = 32;
     private static final byte SET = 0;
     private static final byte DELETE = 1;
     private static final byte UNCLEAN = 1;
@@ -156,13 +157,26 @@ public final class SimOperator {
             records.onRetention(topic);
         }
         AlterableConfig change = new AlterableConfig(key, value == null ? DELETE : SET, value);
-        IncrementalAlterConfigsRequest request = IncrementalAlterConfigsRequest.builder()
-                .resources(List.of(new AlterConfigsResource(TOPIC, topic, List.of(change))))
+        alter(new AlterConfigsResource(TOPIC, topic, List.of(change)));
+    }
+
+    private void alter(AlterConfigsResource resource) {
+        IncrementalAlterConfigsRequest request = IncrementalAlterConfigsRequest.builder().resources(List.of(resource))
                 .build();
         add(() -> client.sendToAny(call(
                 request,
                 IncrementalAlterConfigsResponse.class,
                 answer -> answer.responses().get(0).errorCode())));
+    }
+
+    /** Sets settings of a group. */
+    public void configureGroup(String group, Map<String, String> settings) {
+        alter(new AlterConfigsResource(
+                GROUP,
+                group,
+                settings.entrySet().stream()
+                        .map(entry -> new AlterableConfig(entry.getKey(), SET, entry.getValue()))
+                        .toList()));
     }
 
     /** Deletes the records before an offset. */

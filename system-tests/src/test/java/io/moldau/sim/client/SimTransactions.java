@@ -103,6 +103,7 @@ public final class SimTransactions {
     private boolean isSwitching;
     private int switches;
     private boolean ending;
+    private boolean isLast;
 
     public SimTransactions(World world, SimProcess process, String topic, int partitions) {
         this.topic = topic;
@@ -131,6 +132,16 @@ public final class SimTransactions {
     /** Writes nothing more. */
     public void finish() {
         ending = true;
+    }
+
+    /** Ends the open transaction, and begins no other. */
+    public void finishAfterThisOne() {
+        isLast = true;
+    }
+
+    /** Whether it has stopped. */
+    public boolean isDone() {
+        return ending;
     }
 
     /** How many transactions are decided. The markers of the last may still be on their way. */
@@ -164,6 +175,7 @@ public final class SimTransactions {
     }
 
     private void act() {
+        ending |= isLast && !isOpen;
         if (ending) {
             return;
         }

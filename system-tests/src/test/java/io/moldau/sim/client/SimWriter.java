@@ -76,6 +76,7 @@ public final class SimWriter {
     private int largestBytes = USUAL_BYTES;
     private int maxPauseMs = MAX_PAUSE_MS;
     private long ageMs;
+    private int keys;
     private boolean checked = true;
     private BiConsumer<Integer, Value> onAcknowledged = (partition, value) -> {};
     private int inFlight;
@@ -132,6 +133,12 @@ public final class SimWriter {
     /** Dates the records this long before they are written, as a copy of old data does. */
     public SimWriter dated(long ageMs) {
         this.ageMs = ageMs;
+        return this;
+    }
+
+    /** Gives each record one of so many keys, for a compacted topic. */
+    public SimWriter keyed(int count) {
+        keys = count;
         return this;
     }
 
@@ -206,6 +213,11 @@ public final class SimWriter {
 
     /** An empty record has the value as its key. */
     private ProducerRecord<byte[], byte[]> record(int partition, Value value) {
+        if (keys > 0) {
+            // Some keys are rare, so that compaction leaves records between the gaps.
+            int key = chance.nextInt(4) == 0 ? chance.nextInt(keys * keys) : chance.nextInt(keys);
+            return record(partition, new byte[] {(byte) key}, value.toBytes(chance.nextInt(USUAL_BYTES)));
+        }
         return switch (chance.nextInt(UNUSUAL_IN)) {
             case 0 -> record(partition, value.toBytes(0), chance.nextBoolean() ? new byte[0] : null);
             case 1 -> record(partition, null, value.toBytes(chance.nextInt(largestBytes)));
