@@ -62,6 +62,7 @@ record ToolOutput(List<String> lines, int exitCode) {
                     + "|log\\.dir|(log\\.)?message\\.timestamp\\.after\\.max\\.ms|moldau\\.[a-z.]+|num\\.recovery\\.threads\\.per\\.data\\.dir"
                     + "|replica\\.lag\\.time\\.max\\.ms|sasl\\.enabled\\.mechanisms|sasl\\.mechanism\\.inter\\.broker\\.protocol"
                     + "|(replica\\.)?socket\\.(send|receive)\\.buffer\\.bytes"
+                    + "|group\\.share\\.partition\\.max\\.record\\.locks"
                     + "|socket\\.listen\\.backlog\\.size|zookeeper\\.(connect|session\\.timeout\\.ms))=.*";
 
     /** The tools that print in the order of a hash table. */
