@@ -30,7 +30,8 @@ final class ShareFetchCall {
     /** The default request timeout of clients: a later response would have no receiver. */
     private static final int MAX_WAIT_MS = 30_000;
 
-    private static final byte RECORD_LIMIT = 1;
+    /** The higher of the two modes of acquisition (KIP-1206). */
+    static final byte RECORD_LIMIT = 1;
 
     private final Request request;
     private final ShareFetchRequest body;
@@ -149,6 +150,7 @@ final class ShareFetchCall {
     }
 
     private void onAcquired(List<ShareTarget> admitted, Map<Source, Acquired> results, ReadableTopics topics) {
+        session.becomeIdle();
         Set<String> named = new HashSet<>();
         Set<String> failed = new HashSet<>();
         for (ShareTarget target : admitted) {
@@ -159,9 +161,7 @@ final class ShareFetchCall {
             named.add(topic);
             if (error != ErrorCode.NONE) {
                 failed.add(topic);
-                // Apache's consumer throws at an error that it does not expect of a partition, and retries after this.
-                boolean passes = error == ErrorCode.COORDINATOR_NOT_AVAILABLE;
-                answer.failed(target.id, passes ? ErrorCode.NOT_LEADER_OR_FOLLOWER : error);
+                answer.failed(target.id, forMembers(error));
             } else if (acquired != null) {
                 ports.metrics().of(topic).add(TopicMetric.BYTES_OUT, acquired.slice().sizeInBytes());
                 answer.acquired(target.id, acquired);
@@ -172,11 +172,19 @@ final class ShareFetchCall {
         }
         ports.count(TopicMetric.SHARE_FETCH_REQUESTS, named);
         ports.count(TopicMetric.FAILED_SHARE_FETCH_REQUESTS, failed);
-        session.becomeIdle();
         request.respond(response(), () -> {
             answer.closeSlices();
             session.loop.run(() -> admitted.forEach(target -> giveBack(target, results)));
         });
+    }
+
+    /** Apache's consumer throws at a coordinator's errors in a partition, and fetches again after these. */
+    private static ErrorCode forMembers(ErrorCode error) {
+        return switch (error) {
+            case COORDINATOR_NOT_AVAILABLE -> ErrorCode.NOT_LEADER_OR_FOLLOWER;
+            case GROUP_ID_NOT_FOUND -> ErrorCode.UNKNOWN_SERVER_ERROR;
+            default -> error;
+        };
     }
 
     /** Releases records that the member never gets, unless the end of the session has released them. */

@@ -42,6 +42,8 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequest> {
         if (body.isRenewAck() && (body.maxBytes() | body.minBytes() | body.maxRecords() | body.maxWaitMs()) != 0) {
             throw new ApiException(
                     ErrorCode.INVALID_REQUEST, "with isRenewAck, maxBytes, minBytes, maxRecords and maxWaitMs are 0");
+        } else if (body.shareAcquireMode() < 0 || body.shareAcquireMode() > ShareFetchCall.RECORD_LIMIT) {
+            throw new ApiException(ErrorCode.INVALID_REQUEST, "shareAcquireMode is 0 or 1");
         }
         AcknowledgeOperation acknowledgements = acknowledgementsOf(body);
         ShareSession session;
