@@ -49,6 +49,14 @@ class ApiReferenceTest {
             [only while no older broker lives](../compatibility.md#apis-of-kafka-4).
 
             """;
+    private static final String NEWER = """
+
+            ## APIs of Kafka 4
+
+            Kafka 3.9 has no stable version of these. They serve [share groups](../operate/queues.md), and are offered only while no older broker lives.
+
+            """;
+
     private static final String OWN = """
 
             ## Moldau's own APIs
@@ -70,10 +78,10 @@ class ApiReferenceTest {
         StringBuilder page = new StringBuilder(BEGINNING);
         page.append(GeneratedPage.header("key", "API", "Moldau", "Kafka 3.9.2", "remarks"));
         for (ApiKeys api : ApiKeys.values()) {
-            ApiVersion offered = served.remove(api.id);
-            if (offered == null && api.latestVersion(false) < api.oldestVersion()) {
+            if (api.latestVersion(false) < api.oldestVersion()) {
                 continue; // an experiment of Kafka, without a stable version
             }
+            ApiVersion offered = served.remove(api.id);
             List<String> remarks = new ArrayList<>();
             String ours = NONE;
             if (offered != null) {
@@ -100,6 +108,15 @@ class ApiReferenceTest {
                     ours,
                     range(api.oldestVersion(), api.latestVersion(false)),
                     String.join("; ", remarks)));
+        }
+
+        page.append(NEWER).append(GeneratedPage.header("key", "API", "versions"));
+        for (ApiKey api : ApiKey.values()) {
+            ApiVersion offered = api.isOwn() ? null : served.remove(api.id());
+            if (offered != null) {
+                page.append(GeneratedPage.row(
+                        Short.toString(api.id()), api.apiName(), range(offered.minVersion(), offered.maxVersion())));
+            }
         }
 
         page.append(OWN).append(GeneratedPage.header("key", "API", "versions", "remarks"));
