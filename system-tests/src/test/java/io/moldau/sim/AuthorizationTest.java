@@ -222,9 +222,10 @@ class AuthorizationTest {
         Map<ApiKey, List<Integer>> offered = offered(cluster);
         cluster.allowAllBut(Permission.CLUSTER_ACTION, Permission.CREATE_IN_CLUSTER);
         for (Row row : rows()) {
+            Set<ApiKey> onlyByIds = Set.of(ApiKey.SHARE_FETCH, ApiKey.SHARE_ACKNOWLEDGE);
             // These have one error for the whole request.
-            Set<ApiKey> whole = Set.of(ApiKey.INIT_PRODUCER_ID, ApiKey.SCAN, ApiKey.CONSUMER_GROUP_HEARTBEAT);
-            if (row.needed().contains("TOPIC") && !whole.contains(row.api())) {
+            Set<ApiKey> whole = Set.of(ApiKey.INIT_PRODUCER_ID, ApiKey.SCAN, ApiKey.CONSUMER_GROUP_HEARTBEAT, ApiKey.SHARE_GROUP_HEARTBEAT);
+            if (row.needed().contains("TOPIC") && !whole.contains(row.api()) && !onlyByIds.contains(row.api())) {
                 int version = offered.getOrDefault(row.api(), List.of()).get(0);
                 AuthorizingCluster asked = row.api() == ApiKey.DELETE_TOPICS ? cluster(1) : cluster;
                 // A share group needs an id of its own.
@@ -265,6 +266,19 @@ class AuthorizationTest {
         assertThat(cluster.errors(ApiKey.FETCH, 12, next + 2)).containsExactly(TOPIC_DENIED);
         cluster.allowOnly(Permission.READ_TOPIC);
         assertThat(cluster.ask(ApiKey.FETCH, 12, next + 3)).contains("highWatermark=1");
+    }
+
+    @Test
+    void aShareSessionLosesAndRegainsATopicWithItsAcl() {
+        AuthorizingCluster cluster = cluster(1);
+        String opening = cluster.topicId() + " acknowledgementBatches=none forgottenTopicsData=none";
+        assertThat(cluster.errors(ApiKey.SHARE_FETCH, 2, opening)).isEmpty();
+        String next = "topics=none forgottenTopicsData=none shareSessionEpoch=";
+
+        cluster.allowAllBut(Permission.READ_TOPIC);
+        assertThat(cluster.errors(ApiKey.SHARE_FETCH, 2, next + 1)).containsExactly(TOPIC_DENIED);
+        cluster.allowOnly(Permission.READ_GROUP, Permission.READ_TOPIC);
+        assertThat(cluster.errors(ApiKey.SHARE_FETCH, 2, next + 2)).isEmpty();
     }
 
     @Test

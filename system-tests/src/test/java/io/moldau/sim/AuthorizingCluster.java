@@ -191,6 +191,9 @@ final class AuthorizingCluster {
 
     /** Sends a {@link SampleRequest}, and returns the response as text, or the kind of failure. */
     String ask(ApiKey api, int version, String settings) {
+        if (api == ApiKey.SHARE_ACKNOWLEDGE) {
+            ask(ApiKey.SHARE_FETCH, version, "topics=none"); // opens its session
+        }
         List<String> answers = send(api, version, settings);
         world.runUntil(() -> !answers.isEmpty(), 2 * TIMEOUT_MS, api);
         return answers.get(0);

@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimDisk implements Disk {
     private OpenLogs openLogs = OpenLogs.UNLIMITED;
     private AtomicInteger openFiles = new AtomicInteger();
+    private final Map<String, Integer> openByPath = new TreeMap<>();
 
     /** The operations that can fail. */
     public enum Operation {
@@ -332,6 +334,15 @@ public final class SimDisk implements Disk {
         List<String> paths = new ArrayList<>();
         root.collect("", paths);
         return paths;
+    }
+
+    synchronized void countOpen(String path, int change) {
+        openByPath.merge(path, change, (before, more) -> before + more == 0 ? null : before + more);
+    }
+
+    /** How many files were opened under a path with this part, and not closed. */
+    public synchronized long openFiles(String pathPart) {
+        return openByPath.keySet().stream().filter(path -> path.contains(pathPart)).count();
     }
 
     /** Lets only so many logs keep their files open. */

@@ -23,6 +23,7 @@ final class SimFile implements DiskFile {
         this.inode = inode;
         this.openFiles = openFiles;
         openFiles.incrementAndGet();
+        disk.countOpen(path, 1);
     }
 
     @Override
@@ -82,6 +83,7 @@ final class SimFile implements DiskFile {
     public void close() {
         if (!closed) {
             openFiles.decrementAndGet();
+            disk.countOpen(path, -1);
         }
         closed = true;
     }
