@@ -120,6 +120,10 @@ class KeyTableTest {
                 .isEqualTo(Map.of(
                         "moldau.max.decompressed.bytes",
                         "unknown to Kafka",
+                        "share.acknowledgement.mode",
+                        "unknown to Kafka",
+                        "share.acquire.mode",
+                        "unknown to Kafka",
                         "partition.assignment.strategy",
                         "org.apache.kafka.clients.consumer.RangeAssignor,"
                                 + "org.apache.kafka.clients.consumer.CooperativeStickyAssignor"
