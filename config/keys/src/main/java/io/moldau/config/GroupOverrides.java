@@ -110,7 +110,9 @@ public final class GroupOverrides {
                 .flatMap(key -> {
                     String name = OF_BROKER + key.name();
                     int value = broker.getInt(name);
-                    return outOfBounds(key.name(), value, broker).map(rule -> name + "=" + value + ": " + rule).stream();
+                    return outOfBounds(key.name(), value, broker)
+                            .map(rule -> name + "=" + value + ": " + rule)
+                            .stream();
                 });
         return Stream.concat(beyond, TYPES.stream().flatMap(type -> tooRare(broker, OF_BROKER + type).stream()))
                 .toList();

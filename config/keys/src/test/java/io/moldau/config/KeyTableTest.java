@@ -109,7 +109,11 @@ class KeyTableTest {
     @Test
     void topicKeysEqualKafkas() throws IOException {
         assertThat(differences("topic", KeyTable.topic()))
-                .isEqualTo(Map.of(TopicConfig.UNCONFIRMED, "unknown to Kafka", "errors.deadletterqueue.group.enable", "unknown to Kafka"));
+                .isEqualTo(Map.of(
+                        TopicConfig.UNCONFIRMED,
+                        "unknown to Kafka",
+                        "errors.deadletterqueue.group.enable",
+                        "unknown to Kafka"));
         assertThat(KeyTable.topic().keys()).hasSize(36 + 3);
     }
 

@@ -18,7 +18,21 @@ class ShareSettingsTest {
     void theDefaultsAreKafkas() {
         assertThat(ShareSettings.of(broker))
                 .isEqualTo(new ShareSettings(
-                        45_000, 5_000, 0, 200, 2_000, 30_000, 5, 2_000, false, true, new Start(Kind.LATEST, 0), 0, 3_600_000, "", false));
+                        45_000,
+                        5_000,
+                        0,
+                        200,
+                        2_000,
+                        30_000,
+                        5,
+                        2_000,
+                        false,
+                        true,
+                        new Start(Kind.LATEST, 0),
+                        0,
+                        3_600_000,
+                        "",
+                        false));
     }
 
     @Test
@@ -64,7 +78,8 @@ class ShareSettingsTest {
         assertThat(IntStream.of(0, 1, 2, 3, 4, 65, Short.MAX_VALUE).mapToLong(group::backoffMs))
                 .containsExactly(0L, 100L, 200L, 400L, 500L, 500L, 500L);
         assertThat(ShareSettings.of(broker).backoffMs(3)).isZero();
-        assertThat(GroupOverrides.contradictionsIn(Map.of(ShareSettings.BACKOFF, "100"), broker)).isEmpty();
+        assertThat(GroupOverrides.contradictionsIn(Map.of(ShareSettings.BACKOFF, "100"), broker))
+                .isEmpty();
         assertThat(GroupOverrides.contradictionsIn(
                         Map.of(ShareSettings.BACKOFF, "100", ShareSettings.MAX_BACKOFF, "99"), broker))
                 .hasSize(1);
@@ -72,7 +87,8 @@ class ShareSettingsTest {
 
     @Test
     void aBrokerWarnsOfItsOwnValueBeyondItsBound() {
-        assertThat(BrokerConfig.of(Map.of("group.share.record.lock.duration.ms", "2000")).warnings())
+        assertThat(BrokerConfig.of(Map.of("group.share.record.lock.duration.ms", "2000"))
+                        .warnings())
                 .singleElement()
                 .asString()
                 .contains("at least group.share.min.record.lock.duration.ms");

@@ -32,7 +32,8 @@ class ShareGroupsBackToKafkaIT {
     private static final String FEATURE = "share.version";
     private static final String IDLE = "idle";
     private static final String TAKEN = "taken";
-    private static final io.moldau.protocol.api.TopicPartition JOBS = new io.moldau.protocol.api.TopicPartition("jobs", 0);
+    private static final io.moldau.protocol.api.TopicPartition JOBS =
+            new io.moldau.protocol.api.TopicPartition("jobs", 0);
     private static final int MOLDAU = 1;
     private static final int KAFKA = 2;
 
@@ -42,11 +43,16 @@ class ShareGroupsBackToKafkaIT {
                 Admin admin = cluster.admin()) {
             String moldau = cluster.bootstrap();
             GroupVersion.set(admin, FEATURE, 1);
-            admin.createTopics(List.of(new NewTopic(JOBS.topic(), 1, (short) 1))).all().get();
+            admin.createTopics(List.of(new NewTopic(JOBS.topic(), 1, (short) 1)))
+                    .all()
+                    .get();
             for (String group : List.of(IDLE, TAKEN)) {
                 await(() -> {
                     try (var ours = connect(moldau)) {
-                        ours.groups().shares().alterOffsets(group, Map.of(JOBS, 7L)).get();
+                        ours.groups()
+                                .shares()
+                                .alterOffsets(group, Map.of(JOBS, 7L))
+                                .get();
                     }
                 });
             }
@@ -62,7 +68,9 @@ class ShareGroupsBackToKafkaIT {
             cluster.broker(KAFKA).stop();
             GroupVersion.await(admin, FEATURE, 1);
             awaitStart(moldau, IDLE);
-            assertThat(admin.listConsumerGroupOffsets(TAKEN).partitionsToOffsetAndMetadata().get())
+            assertThat(admin.listConsumerGroupOffsets(TAKEN)
+                            .partitionsToOffsetAndMetadata()
+                            .get())
                     .isEqualTo(committed);
             admin.deleteConsumerGroups(List.of(TAKEN)).all().get();
             awaitStart(moldau, TAKEN);
@@ -95,7 +103,8 @@ class ShareGroupsBackToKafkaIT {
                         Optional.of(new NewPartitionReassignment(List.of(broker)))))
                 .all()
                 .get();
-        await(() -> assertThat(admin.listPartitionReassignments().reassignments().get())
+        await(() -> assertThat(
+                        admin.listPartitionReassignments().reassignments().get())
                 .isEmpty());
     }
 

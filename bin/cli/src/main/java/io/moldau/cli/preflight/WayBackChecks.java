@@ -255,7 +255,8 @@ record WayBackChecks(Subject subject, Report report) {
 
     /** No obstacle: members need the feature, which is one, and a group without members loses nothing. */
     private void shareGroups(Admin admin) {
-        List<String> names = report.await("the share groups", admin.groups().list().thenApply(PartialResult::all))
+        List<String> names = report
+                .await("the share groups", admin.groups().list().thenApply(PartialResult::all))
                 .orElse(List.of())
                 .stream()
                 .filter(GroupListing::isShare)

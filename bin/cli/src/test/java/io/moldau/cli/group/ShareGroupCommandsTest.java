@@ -2,7 +2,6 @@ package io.moldau.cli.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.admin.GroupDescription.Epochs;
 import io.moldau.admin.GroupDescription.MemberDescription;
 import io.moldau.admin.ShareDeliveries;
 import io.moldau.admin.ShareDeliveries.Oldest;
@@ -12,9 +11,6 @@ import io.moldau.cli.FakeConsole;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.kafka.KafkaConsumerGroups;
-import io.moldau.cli.kafka.KafkaGroups;
-import io.moldau.protocol.api.MemberStatus;
-import io.moldau.protocol.api.MemberStatus.Progress;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.GroupFinder;
 import io.moldau.report.GroupLag;
@@ -39,11 +35,19 @@ class ShareGroupCommandsTest {
         for (int partition = 0; partition < 4; partition++) {
             admin.logs.log("jobs", partition, 0, 0, 10_000, 20_000, 30_000, 40_000);
         }
-        var member = new MemberDescription("m-1", null, "slow\033", "/10.0.0.1", List.of(jobs(0), jobs(1), jobs(2), jobs(3)));
+        var member = new MemberDescription(
+                "m-1", null, "slow\033", "/10.0.0.1", List.of(jobs(0), jobs(1), jobs(2), jobs(3)));
         admin.groups.group("readers").offsets("readers").put(jobs(0), 4L);
         admin.groups.share("idle").put(jobs(0), new ShareOffset(3, 2L));
-        admin.groups.share("workers", member).putAll(Map.of(
-                jobs(0), new ShareOffset(1, 1L), jobs(1), new ShareOffset(2, 3L), jobs(2), new ShareOffset(4, null)));
+        admin.groups
+                .share("workers", member)
+                .putAll(Map.of(
+                        jobs(0),
+                        new ShareOffset(1, 1L),
+                        jobs(1),
+                        new ShareOffset(2, 3L),
+                        jobs(2),
+                        new ShareOffset(4, null)));
         admin.groups.deliveries.putAll(Map.of(
                 jobs(0), new ShareDeliveries(1, 100, new Oldest(1, "acquired", 3, "m-1", 12_300, 17_700L)),
                 jobs(1), new ShareDeliveries(0, 100, new Oldest(2, "available", 1, null, 500, 1500L)),
@@ -52,31 +56,34 @@ class ShareGroupCommandsTest {
 
     @Test
     void theDescriptionSaysWhatHoldsEachPartitionUp() {
-        assertThat(run((to, admins) -> new GroupDescribe(to, admins, CLOCK), "workers")).isZero();
+        assertThat(run((to, admins) -> new GroupDescribe(to, admins, CLOCK), "workers"))
+                .isZero();
 
-        assertThat(words()).containsExactly(
-                "Group workers (Stable), type share, assignor range, epoch 2, target epoch 2, 1 member, coordinator 1",
-                "MEMBER INSTANCE CLIENT HOST PARTITIONS",
-                "m-1 - slow\\x1b /10.0.0.1 jobs-0,jobs-1,jobs-2,jobs-3",
-                "TOPIC PARTITION START-OFFSET END LAG LAG-SECONDS LOCKS",
-                "jobs 0 1 5 1 50 1",
-                "jobs 1 2 5 3 40 0",
-                "jobs 2 4 5 - - 0",
-                "jobs 3 - 5 - - -",
-                "jobs-2 is at offset 4, delivered 5 times: it has waited for 60.0 s for its dead letter to be written.",
-                "jobs-0 is at offset 1, delivered 3 times: member m-1 (client slow\\x1b at /10.0.0.1) has held it for 12.3 s, and the lock ends in 17.7 s.",
-                "jobs-1 is at offset 2, delivered once: its back-off ends in 1.5 s.");
+        assertThat(words())
+                .containsExactly(
+                        "Group workers (Stable), type share, assignor range, epoch 2, target epoch 2, 1 member, coordinator 1",
+                        "MEMBER INSTANCE CLIENT HOST PARTITIONS",
+                        "m-1 - slow\\x1b /10.0.0.1 jobs-0,jobs-1,jobs-2,jobs-3",
+                        "TOPIC PARTITION START-OFFSET END LAG LAG-SECONDS LOCKS",
+                        "jobs 0 1 5 1 50 1",
+                        "jobs 1 2 5 3 40 0",
+                        "jobs 2 4 5 - - 0",
+                        "jobs 3 - 5 - - -",
+                        "jobs-2 is at offset 4, delivered 5 times: it has waited for 60.0 s for its dead letter to be written.",
+                        "jobs-0 is at offset 1, delivered 3 times: member m-1 (client slow\\x1b at /10.0.0.1) has held it for 12.3 s, and the lock ends in 17.7 s.",
+                        "jobs-1 is at offset 2, delivered once: its back-off ends in 1.5 s.");
     }
 
     @Test
     void theJsonHasTheFieldsOfOtherGroupsToo() {
         run((to, admins) -> new GroupDescribe(to, admins, CLOCK), "workers", "--format", "json");
 
-        assertThat(console.out().replaceAll("\\s", "")).contains(
-                "\"committed\":1,\"end\":5,\"lag\":1,\"lag_seconds\":50,\"member\":null,\"start_offset\":1,\"locks\":1",
-                "\"offset\":1,\"state\":\"acquired\",\"deliveries\":3,\"member\":\"m-1\"",
-                "\"host\":\"/10.0.0.1\",\"for_ms\":12300,\"left_ms\":17700",
-                "\"held_up_by\":[]");
+        assertThat(console.out().replaceAll("\\s", ""))
+                .contains(
+                        "\"committed\":1,\"end\":5,\"lag\":1,\"lag_seconds\":50,\"member\":null,\"start_offset\":1,\"locks\":1",
+                        "\"offset\":1,\"state\":\"acquired\",\"deliveries\":3,\"member\":\"m-1\"",
+                        "\"host\":\"/10.0.0.1\",\"for_ms\":12300,\"left_ms\":17700",
+                        "\"held_up_by\":[]");
     }
 
     @Test
@@ -115,9 +122,11 @@ class ShareGroupCommandsTest {
 
     @Test
     void theOffsetsOfATopicAreDeletedInGroupsOfAnyType() {
-        assertThat(run(GroupDelete::new, "idle", "--topic", "jobs", "--topic", "jbos")).isEqualTo(1);
+        assertThat(run(GroupDelete::new, "idle", "--topic", "jobs", "--topic", "jbos"))
+                .isEqualTo(1);
         assertThat(run(GroupDelete::new, "workers", "--topic", "jobs")).isEqualTo(1);
-        assertThat(run(GroupDelete::new, "nobody", "--topic", "jobs", "--if-exists")).isZero();
+        assertThat(run(GroupDelete::new, "nobody", "--topic", "jobs", "--if-exists"))
+                .isZero();
         assertThat(run(GroupDelete::new, "idle", "readers", "--topic", "jobs")).isZero();
 
         assertThat(console.err()).contains("group idle has no offsets in jbos", "group workers has a member");
@@ -130,13 +139,23 @@ class ShareGroupCommandsTest {
     void kafkasToolForConsumerGroupsLeavesShareGroupsAlone() {
         assertThat(run(KafkaConsumerGroups::new, "--list")).isZero();
         assertThat(run(KafkaConsumerGroups::new, "--delete", "--all-groups")).isZero();
-        assertThat(run(KafkaConsumerGroups::new, "--describe", "--group", "workers")).isEqualTo(1);
-        assertThat(run(KafkaConsumerGroups::new, "--reset-offsets", "--group", "idle", "--all-topics", "--to-earliest", "--execute")).isEqualTo(1);
+        assertThat(run(KafkaConsumerGroups::new, "--describe", "--group", "workers"))
+                .isEqualTo(1);
+        assertThat(run(
+                        KafkaConsumerGroups::new,
+                        "--reset-offsets",
+                        "--group",
+                        "idle",
+                        "--all-topics",
+                        "--to-earliest",
+                        "--execute"))
+                .isEqualTo(1);
 
-        assertThat(words()).startsWith(
-                "readers",
-                "Deletion of requested consumer groups ('readers') was successful.",
-                "Error: Group 'workers' is a share group: use moldau group describe.");
+        assertThat(words())
+                .startsWith(
+                        "readers",
+                        "Deletion of requested consumer groups ('readers') was successful.",
+                        "Error: Group 'workers' is a share group: use moldau group describe.");
         assertThat(admin.groups.shares().offsets("idle").join()).isEqualTo(Map.of(jobs(0), new ShareOffset(3, 2L)));
     }
 
@@ -151,12 +170,16 @@ class ShareGroupCommandsTest {
     }
 
     private int reset(String... arguments) {
-        return run((to, admins) -> new GroupReset(to, admins, CLOCK),
+        return run(
+                (to, admins) -> new GroupReset(to, admins, CLOCK),
                 Stream.concat(Stream.of(arguments), Stream.of("--execute")).toArray(String[]::new));
     }
 
     private Stream<String> words() {
-        return console.out().lines().filter(line -> !line.isEmpty()).map(line -> line.strip().replaceAll(" +", " "));
+        return console.out()
+                .lines()
+                .filter(line -> !line.isEmpty())
+                .map(line -> line.strip().replaceAll(" +", " "));
     }
 
     private int run(BiFunction<Console, AdminFactory, Callable<Integer>> command, String... arguments) {

@@ -87,7 +87,10 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
         } else if (keyType == SHARE && version >= SHARE_SINCE) {
             // Only brokers look for the coordinator of a share group's state (KIP-932).
             return access.allows(Permission.CLUSTER_ACTION)
-                    ? failed(key, ErrorCode.COORDINATOR_NOT_AVAILABLE, "this cluster has no share coordinator: a share group's own coordinator keeps its state")
+                    ? failed(
+                            key,
+                            ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                            "this cluster has no share coordinator: a share group's own coordinator keeps its state")
                     : failed(key, ErrorCode.CLUSTER_AUTHORIZATION_FAILED, null);
         } else if (keyType != GROUP) {
             return failed(key, ErrorCode.INVALID_REQUEST, "there are no coordinators of type " + keyType);

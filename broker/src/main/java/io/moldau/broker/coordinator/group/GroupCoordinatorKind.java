@@ -92,7 +92,9 @@ public final class GroupCoordinatorKind implements CoordinatorKind<GroupRecord, 
     public GroupShard begin(TopicPartition partition, StoredGroups state, Journal<GroupRecord> journal, Loop loop) {
         loop.assertOnLoop();
         GroupShard shard = new GroupShard(
-                new ShardContext(partition, state, journal, loop, clock, randoms.get(), config, metrics), consumers, shares);
+                new ShardContext(partition, state, journal, loop, clock, randoms.get(), config, metrics),
+                consumers,
+                shares);
         shard.begin();
         shard.onDeletedTopics(deletedAtMs);
         return shard;

@@ -51,7 +51,8 @@ public final class GroupFixture {
     }
 
     private GroupShard begin() {
-        GroupCoordinatorKind kind = new GroupCoordinatorKind(config, cluster.ports(), cluster.sharePorts(), scheduler.clock(), random::split);
+        GroupCoordinatorKind kind = new GroupCoordinatorKind(
+                config, cluster.ports(), cluster.sharePorts(), scheduler.clock(), random::split);
         Reply<GroupShard> begun = new Reply<>();
         loop.call(() -> begun.accept(kind.begin(new TopicPartition(kind.topic(), 7), state, journal, loop)));
         return begun.get();

@@ -70,7 +70,8 @@ public final class Replays {
                 dump(id, group, all);
             }
         }
-        state.withShareRecords().forEach((id, group) -> all.put(id + " share", List.of(group.epochs(), group.members())));
+        state.withShareRecords()
+                .forEach((id, group) -> all.put(id + " share", List.of(group.epochs(), group.members())));
         return all;
     }
 

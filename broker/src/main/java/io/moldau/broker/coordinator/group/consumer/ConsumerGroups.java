@@ -123,7 +123,8 @@ public final class ConsumerGroups {
 
     static ApiException notFound(ShardContext context, Groups groups, String id) {
         if (context.stored().shareGroup(id) != null) {
-            return new ApiException(ErrorCode.GROUP_ID_NOT_FOUND, "the group " + LogSafe.safe(id) + " is a share group");
+            return new ApiException(
+                    ErrorCode.GROUP_ID_NOT_FOUND, "the group " + LogSafe.safe(id) + " is a share group");
         }
         boolean isClassic = groups.find(id) != null || context.stored().contains(id);
         return new ApiException(

@@ -121,7 +121,8 @@ final class Heartbeats {
         if (member.instanceId() == null && ports.disconnectTimeoutMs() > 0) {
             long missedMs = (long) MISSED_HEARTBEATS * settings.heartbeatIntervalMs();
             group.liveness()
-                    .endIfDisconnected(memberId, call.client()::isConnected, Math.max(ports.disconnectTimeoutMs(), missedMs));
+                    .endIfDisconnected(
+                            memberId, call.client()::isConnected, Math.max(ports.disconnectTimeoutMs(), missedMs));
         }
         group.patterns().refresh(memberId, call.client());
         group.targets().update();

@@ -153,7 +153,8 @@ final class ShareGroup implements Group {
 
     private void raiseEpoch(List<GroupRecord> records, String reason) {
         List<GroupRecord> batch = new ArrayList<>(records);
-        batch.add(new Epochs(id, new ShareEpochValue(epoch() + 1, stored.epochs().assignmentEpoch())));
+        batch.add(
+                new Epochs(id, new ShareEpochValue(epoch() + 1, stored.epochs().assignmentEpoch())));
         log.append(batch);
         context.metrics().increment(GroupMetric.SHARE_REBALANCES);
         LOG.info("{} epoch {}: {}", this, epoch(), reason);
@@ -180,7 +181,8 @@ final class ShareGroup implements Group {
         return topics.stream()
                 .map(image::topic)
                 .filter(Objects::nonNull)
-                .collect(Collectors.toMap(TopicMetadata::id, topic -> topic.partitions().size(), Math::max));
+                .collect(Collectors.toMap(
+                        TopicMetadata::id, topic -> topic.partitions().size(), Math::max));
     }
 
     private void assign(MetadataImage image, ShareSettings settings) {
@@ -358,7 +360,8 @@ final class ShareGroup implements Group {
 
     @Override
     public boolean subscribesTo(String topic) {
-        return stored.members().values().stream().anyMatch(member -> member.topics().contains(topic));
+        return stored.members().values().stream()
+                .anyMatch(member -> member.topics().contains(topic));
     }
 
     @Override

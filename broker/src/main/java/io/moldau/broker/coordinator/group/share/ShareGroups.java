@@ -133,8 +133,8 @@ public final class ShareGroups {
             return;
         }
         group.log()
-                .whenReplicated(
-                        error -> reply.accept(error == ErrorCode.NONE ? response : ShareHeartbeat.refusal(error, null)));
+                .whenReplicated(error ->
+                        reply.accept(error == ErrorCode.NONE ? response : ShareHeartbeat.refusal(error, null)));
     }
 
     private ShareGroup groupOf(ShareHeartbeat call) {

@@ -69,7 +69,9 @@ public record ShareHeartbeat(ShareGroupHeartbeatRequest request, GroupCaller cal
                 request.rackId() != null ? request.rackId() : known.rackId(),
                 caller.clientId(),
                 caller.clientHost(),
-                topics == null ? known.topics() : topics.stream().distinct().sorted().toList(),
+                topics == null
+                        ? known.topics()
+                        : topics.stream().distinct().sorted().toList(),
                 known.epoch(),
                 known.previousEpoch(),
                 known.assigned());

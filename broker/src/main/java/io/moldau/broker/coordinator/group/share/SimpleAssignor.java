@@ -67,7 +67,8 @@ final class SimpleAssignor {
                     .mapToObj(rank -> new Hand(rank, members.get(rank), new HashSet<>()))
                     .toList();
             deal(pool, hands);
-            hands.forEach(hand -> Objects.requireNonNull(assigned.get(hand.member.id())).addAll(hand.partitions));
+            hands.forEach(hand ->
+                    Objects.requireNonNull(assigned.get(hand.member.id())).addAll(hand.partitions));
         });
         return assigned;
     }

@@ -146,7 +146,11 @@ class ShareGroupsTest {
         assertThat(bob.partitions).containsExactly("jobs-2", "jobs-3");
         ann.beat();
         assertThat(ann.partitions).containsExactly("jobs-0", "jobs-1");
-        assertThat(List.of(ann.epoch, bob.epoch, describe().groupEpoch(), describe().assignmentEpoch()))
+        assertThat(List.of(
+                        ann.epoch,
+                        bob.epoch,
+                        describe().groupEpoch(),
+                        describe().assignmentEpoch()))
                 .containsOnly(3);
         assertThat(ann.intervalMs).isEqualTo(INTERVAL_MS);
     }
@@ -315,7 +319,13 @@ class ShareGroupsTest {
         assertThat(list(List.of("stable"), List.of("SHARE")))
                 .containsExactly(new ListedGroup(GROUP, "share", "Stable", "share"));
         assertThat(list(List.of(), List.of("classic", "consumer"))).isEmpty();
-        assertThat(describe().members().get(0).assignment().topicPartitions().get(0).topicName())
+        assertThat(describe()
+                        .members()
+                        .get(0)
+                        .assignment()
+                        .topicPartitions()
+                        .get(0)
+                        .topicName())
                 .isEqualTo("jobs");
         assertThat(fixture.deleteGroup()).isEqualTo(ErrorCode.NON_EMPTY_GROUP);
 
@@ -343,12 +353,17 @@ class ShareGroupsTest {
         assertThat(fixture.state()).isEqualTo("Dead");
         Reply<OffsetDeleteResponse> deleted = new Reply<>();
         Reply<ConsumerGroupHeartbeatResponse> joined = new Reply<>();
-        var join = ConsumerGroupHeartbeatRequest.builder().groupId(GROUP).memberId("c").build();
+        var join = ConsumerGroupHeartbeatRequest.builder()
+                .groupId(GROUP)
+                .memberId("c")
+                .build();
         fixture.loop.call(() -> {
-            fixture.shard.deleteOffsets(OffsetDeleteRequest.builder().groupId(GROUP).build(), deleted);
+            fixture.shard.deleteOffsets(
+                    OffsetDeleteRequest.builder().groupId(GROUP).build(), deleted);
             fixture.shard.consumer().heartbeat(new HeartbeatCall(join, null), joined);
         });
-        assertThat(List.of(deleted.get().errorCode(), joined.get().errorCode())).containsOnly(GROUP_ID_NOT_FOUND.code());
+        assertThat(List.of(deleted.get().errorCode(), joined.get().errorCode()))
+                .containsOnly(GROUP_ID_NOT_FOUND.code());
         assertThat(joined.get().errorMessage()).endsWith("is a share group");
         assertThat(fixture.journal.log()).hasSize(records);
     }
@@ -393,7 +408,8 @@ class ShareGroupsTest {
     @Test
     void afterRandomStepsRefusalsAndCompactionsEveryPartitionHasAMember() {
         SplittableRandom random = new SplittableRandom(1);
-        List<Worker> workers = IntStream.range(0, 7).mapToObj(i -> new Worker("w" + i)).toList();
+        List<Worker> workers =
+                IntStream.range(0, 7).mapToObj(i -> new Worker("w" + i)).toList();
         for (int step = 0; step < 2_000; step++) {
             Worker worker = workers.get(random.nextInt(workers.size()));
             if (random.nextInt(5) == 0) {
@@ -416,7 +432,9 @@ class ShareGroupsTest {
             }
             if (step % 10 == 0) {
                 fixture.journal.refuse(null);
-                assertCovered(workers.stream().filter(each -> members().contains(each.id)).toList());
+                assertCovered(workers.stream()
+                        .filter(each -> members().contains(each.id))
+                        .toList());
             }
         }
     }
@@ -424,7 +442,9 @@ class ShareGroupsTest {
     private void assertCovered(List<Worker> present) {
         present.forEach(worker -> assertThat(worker.join()).isEqualTo(NONE));
         assertThat(present).allSatisfy(worker -> assertThat(worker.partitions).isNotEmpty());
-        assertThat(present.stream().flatMap(worker -> worker.partitions.stream()).distinct())
+        assertThat(present.stream()
+                        .flatMap(worker -> worker.partitions.stream())
+                        .distinct())
                 .hasSize(present.isEmpty() ? 0 : 4);
     }
 
@@ -433,13 +453,15 @@ class ShareGroupsTest {
         ann.join();
         GroupRecordFormat format = new GroupRecordFormat();
         HexFormat hex = HexFormat.of();
-        List<GroupRecord> latest = Replays.compact(fixture.journal.log(), fixture.journal.log().size(), false);
+        List<GroupRecord> latest =
+                Replays.compact(fixture.journal.log(), fixture.journal.log().size(), false);
         List<String> samples = List.of(
                 "4e20000463726577 0000000000020000000200",
                 "4e210004637265770003616e6e 00000007636c69656e740b2f3132372e302e302e3102056a6f62730000000200000000"
                         + "020000000000000007000000000000000105000000000000000100000002000000030000");
 
-        assertThat(latest.stream().map(each -> hex.formatHex(format.key(each)) + " " + hex.formatHex(format.value(each))))
+        assertThat(latest.stream()
+                        .map(each -> hex.formatHex(format.key(each)) + " " + hex.formatHex(format.value(each))))
                 .containsExactlyElementsOf(samples);
         assertThat(samples.stream()
                         .map(sample -> sample.split(" ", -1))

@@ -42,7 +42,8 @@ class SimpleAssignorTest {
                 topics);
         return members.keySet().stream()
                 .filter(before::containsKey)
-                .flatMap(id -> assigned.get(id).stream().filter(partition -> !before.get(id).contains(partition)))
+                .flatMap(id -> assigned.get(id).stream()
+                        .filter(partition -> !before.get(id).contains(partition)))
                 .count();
     }
 
@@ -66,8 +67,10 @@ class SimpleAssignorTest {
             }
             assign();
 
-            List<PartitionId> all = topics.values().stream().flatMap(List::stream).toList();
-            assertThat(all.stream().map(this::sharers)).containsOnly((long) Math.ceil(1.0 * members.size() / all.size()));
+            List<PartitionId> all =
+                    topics.values().stream().flatMap(List::stream).toList();
+            assertThat(all.stream().map(this::sharers))
+                    .containsOnly((long) Math.ceil(1.0 * members.size() / all.size()));
             var sizes = assigned.values().stream().mapToInt(Set::size).summaryStatistics();
             assertThat(sizes.getMin()).as("step %d", step).isPositive().isGreaterThanOrEqualTo(sizes.getMax() - 1);
             assertThat(assign()).as("step %d again", step).isZero();
