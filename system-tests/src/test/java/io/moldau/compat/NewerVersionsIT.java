@@ -8,8 +8,6 @@ import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.KraftBroker;
 import io.moldau.process.Limits;
-import io.moldau.protocol.api.RequestHeader;
-import io.moldau.protocol.api.ResponseHeader;
 import io.moldau.protocol.message.AlterPartitionReassignmentsRequest;
 import io.moldau.protocol.message.AlterPartitionReassignmentsRequest.ReassignablePartition;
 import io.moldau.protocol.message.AlterPartitionReassignmentsRequest.ReassignableTopic;
@@ -27,7 +25,6 @@ import io.moldau.protocol.message.ListOffsetsRequest;
 import io.moldau.protocol.message.ListOffsetsRequest.ListOffsetsPartition;
 import io.moldau.protocol.message.ListOffsetsRequest.ListOffsetsTopic;
 import io.moldau.protocol.message.ListTransactionsRequest;
-import io.moldau.protocol.message.Messages;
 import io.moldau.protocol.message.MetadataRequest;
 import io.moldau.protocol.message.MetadataRequest.MetadataRequestTopic;
 import io.moldau.protocol.message.OffsetCommitRequest;
@@ -43,18 +40,7 @@ import io.moldau.protocol.message.UpdateFeaturesRequest;
 import io.moldau.protocol.message.UpdateFeaturesRequest.FeatureUpdateKey;
 import io.moldau.protocol.record.MemoryRecords;
 import io.moldau.protocol.wire.Uuid;
-import io.moldau.protocol.wire.WireReader;
-import io.moldau.protocol.wire.WireWriter;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.netty.buffer.UnpooledByteBufAllocator;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -112,25 +98,8 @@ class NewerVersionsIT {
         }
 
         private ApiMessage exchange(int version, ApiMessage request) {
-            WireWriter writer = new WireWriter(UnpooledByteBufAllocator.DEFAULT, 1_024);
-            new RequestHeader(request.apiKey(), (short) version, 1, "test").write(writer);
-            request.write(writer, version);
-            ByteBuf frame = Unpooled.wrappedBuffer(writer.parts().toArray(ByteBuf[]::new));
-            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-                socket.setSoTimeout(Limits.HANG_MS);
-                DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-                out.writeInt(frame.readableBytes());
-                out.write(ByteBufUtil.getBytes(frame));
-                DataInputStream in = new DataInputStream(socket.getInputStream());
-                WireReader response = new WireReader(Unpooled.wrappedBuffer(in.readNBytes(in.readInt())));
-                assertThat(ResponseHeader.read(response, request.apiKey(), version)
-                                .correlationId())
-                        .isOne();
-                return Messages.readResponse(request.apiKey(), response, version);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            } finally {
-                frame.release();
+            try (RawConnection connection = new RawConnection(port)) {
+                return connection.exchange(version, request);
             }
         }
     }
