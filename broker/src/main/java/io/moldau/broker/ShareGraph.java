@@ -1,19 +1,19 @@
 package io.moldau.broker;
 
-import io.moldau.broker.inspect.relations.Source;
-import io.moldau.broker.api.share.DescribeShareDeliveriesHandler;
-import io.moldau.broker.inspect.snapshot.ShareRelations;
-import io.moldau.broker.metrics.ShareMetrics;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.cluster.AutoCreation;
 import io.moldau.broker.api.share.DeliveryPorts;
+import io.moldau.broker.api.share.DescribeShareDeliveriesHandler;
 import io.moldau.broker.api.share.ShareAcknowledgeHandler;
 import io.moldau.broker.api.share.ShareFetchHandler;
 import io.moldau.broker.api.share.ShareSessions;
 import io.moldau.broker.api.share.WriteDeadLettersHandler;
+import io.moldau.broker.inspect.relations.Source;
+import io.moldau.broker.inspect.snapshot.ShareRelations;
 import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.metrics.MetricGroup;
 import io.moldau.broker.metrics.MetricTable;
+import io.moldau.broker.metrics.ShareMetrics;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.share.ShareShard;
@@ -39,7 +39,12 @@ final class ShareGraph implements Part {
     private final ShareSessions sessions;
     private final List<ApiHandler<?>> handlers = new ArrayList<>();
 
-    ShareGraph(BrokerContext broker, Partitions partitions, GroupGraph groups, AutoCreation creation, FeatureLevels features) {
+    ShareGraph(
+            BrokerContext broker,
+            Partitions partitions,
+            GroupGraph groups,
+            AutoCreation creation,
+            FeatureLevels features) {
         this.broker = broker;
         BrokerPorts ports = broker.ports();
         Function<String, ShareSettings> settings = broker.configs().groups()::share;
@@ -98,6 +103,7 @@ final class ShareGraph implements Part {
 
     @Override
     public List<Source<?>> relations() {
-        return new ShareRelations(broker.id(), broker.loop(), broker.ports().clock(), List.copyOf(shards.values())).sources();
+        return new ShareRelations(broker.id(), broker.loop(), broker.ports().clock(), List.copyOf(shards.values()))
+                .sources();
     }
 }

@@ -140,7 +140,11 @@ class ShareDifferentialIT {
         if (value instanceof Records records) {
             return records.sizeInBytes() + " bytes";
         } else if (value instanceof List<?> list) {
-            return list.stream().map(ShareDifferentialIT::text).sorted().toList().toString();
+            return list.stream()
+                    .map(ShareDifferentialIT::text)
+                    .sorted()
+                    .toList()
+                    .toString();
         } else if (value instanceof Record && !(value instanceof Uuid)) {
             return Stream.of(value.getClass().getRecordComponents())
                     .filter(field -> !NOT_COMPARED.contains(field.getName()))
@@ -209,7 +213,9 @@ class ShareDifferentialIT {
         until(
                 "admin",
                 4,
-                side -> DescribeConfigsRequest.builder().resources(List.of(resource)).build(),
+                side -> DescribeConfigsRequest.builder()
+                        .resources(List.of(resource))
+                        .build(),
                 "value=" + value);
     }
 
@@ -310,7 +316,10 @@ class ShareDifferentialIT {
             int epoch,
             UnaryOperator<ShareFetchRequest.Builder> change,
             AcknowledgementBatch... batches) {
-        return same(member, 2, side -> change.apply(fetchOf(side, member, epoch, batches)).build());
+        return same(
+                member,
+                2,
+                side -> change.apply(fetchOf(side, member, epoch, batches)).build());
     }
 
     private static ShareFetchRequest.Builder briefly(ShareFetchRequest.Builder request) {
@@ -335,7 +344,10 @@ class ShareDifferentialIT {
     }
 
     private String acknowledge(@Nullable String member, int epoch, AcknowledgementBatch... batches) {
-        return same(member, 2, side -> acknowledgementOf(side.topic, 0, member, epoch, batches).build());
+        return same(
+                member,
+                2,
+                side -> acknowledgementOf(side.topic, 0, member, epoch, batches).build());
     }
 
     private static String error(ErrorCode error) {
@@ -361,7 +373,10 @@ class ShareDifferentialIT {
             acknowledge(member, 1);
         }
         fetch("a", 0, request -> request.groupId(null));
-        same("a", 2, side -> acknowledgementOf(side.topic, 0, "a", 1).groupId(null).build());
+        same(
+                "a",
+                2,
+                side -> acknowledgementOf(side.topic, 0, "a", 1).groupId(null).build());
 
         assertThat(fetch("a", 0)).contains(acquired(0, 1, 1));
         for (int epoch : new int[] {2, -2}) {
@@ -371,9 +386,12 @@ class ShareDifferentialIT {
         fetch("a", 1, ShareDifferentialIT::briefly);
         acknowledge("a", 2);
         produce(1);
-        same("a", 1, side -> fetchOf(side, "a", 3)
-                .forgottenTopicsData(List.of(new ForgottenTopic(side.topic, List.of(0))))
-                .build());
+        same(
+                "a",
+                1,
+                side -> fetchOf(side, "a", 3)
+                        .forgottenTopicsData(List.of(new ForgottenTopic(side.topic, List.of(0))))
+                        .build());
         // A member keeps the records of a partition that it has forgotten, and those of a session that it replaces.
         acknowledge("a", 4, batch(0, 0, ACCEPT));
         assertThat(fetch("a", 5)).contains(acquired(2, 2, 1));
@@ -384,7 +402,8 @@ class ShareDifferentialIT {
         assertThat(fetch("b", 0)).contains(acquired(2, 2, 2));
         acknowledge("b", FINAL);
         assertThat(fetch("c", 0)).contains(acquired(2, 2, 3));
-        SIDES.forEach(side -> Objects.requireNonNull(side.connections.remove("c")).close());
+        SIDES.forEach(
+                side -> Objects.requireNonNull(side.connections.remove("c")).close());
         assertThat(fetch("d", 0)).contains(acquired(2, 2, 4));
         fetch("c", 1);
     }
@@ -395,17 +414,38 @@ class ShareDifferentialIT {
         for (Uuid topic : List.of(UNKNOWN, Uuid.ZERO)) {
             differs(
                     "Kafka fails the whole fetch with an internal error",
-                    answers("a", 2, side -> fetchOf(side, "a", 0).topics(topics(topic, 0)).build()),
+                    answers(
+                            "a",
+                            2,
+                            side -> fetchOf(side, "a", 0)
+                                    .topics(topics(topic, 0))
+                                    .build()),
                     error(ErrorCode.UNKNOWN_SERVER_ERROR),
                     error(ErrorCode.UNKNOWN_TOPIC_ID));
-            same("a", 2, side -> acknowledgementOf(topic, 0, "a", 1, batch(0, 0, ACCEPT)).build());
+            same(
+                    "a",
+                    2,
+                    side -> acknowledgementOf(topic, 0, "a", 1, batch(0, 0, ACCEPT))
+                            .build());
         }
         for (int partition : new int[] {-1, 1}) {
-            same("b", 2, side -> fetchOf(side, "b", 0).topics(topics(side.topic, partition)).build());
-            same("b", 2, side -> fetchOf(side, "b", 1)
-                    .topics(topics(side.topic, partition, batch(0, 0, ACCEPT)))
-                    .build());
-            same("b", 2, side -> acknowledgementOf(side.topic, partition, "b", 2, batch(0, 0, ACCEPT)).build());
+            same(
+                    "b",
+                    2,
+                    side -> fetchOf(side, "b", 0)
+                            .topics(topics(side.topic, partition))
+                            .build());
+            same(
+                    "b",
+                    2,
+                    side -> fetchOf(side, "b", 1)
+                            .topics(topics(side.topic, partition, batch(0, 0, ACCEPT)))
+                            .build());
+            same(
+                    "b",
+                    2,
+                    side -> acknowledgementOf(side.topic, partition, "b", 2, batch(0, 0, ACCEPT))
+                            .build());
         }
         // Nobody has fetched from the partition.
         acknowledge("b", 3, batch(0, 0, ACCEPT));
@@ -450,8 +490,16 @@ class ShareDifferentialIT {
         fetch("a", epoch++, request -> request.maxRecords(0), batch(5, 6, RELEASE), batch(7, 9, ACCEPT));
         assertThat(fetch("a", epoch++)).contains(acquired(5, 6, 2));
         int last = epoch;
-        same("a", 1, side -> acknowledgementOf(side.topic, 0, "a", last, batch(5, 5, RENEW)).build());
-        same("a", 1, side -> acknowledgementOf(side.topic, 0, "a", last + 1, batch(5, 5, ACCEPT)).build());
+        same(
+                "a",
+                1,
+                side -> acknowledgementOf(side.topic, 0, "a", last, batch(5, 5, RENEW))
+                        .build());
+        same(
+                "a",
+                1,
+                side -> acknowledgementOf(side.topic, 0, "a", last + 1, batch(5, 5, ACCEPT))
+                        .build());
         same(1, offsetsOf(name, null));
     }
 
@@ -466,10 +514,16 @@ class ShareDifferentialIT {
         fetch("a", 1, ShareDifferentialIT::renewing, batch(0, 1, RENEW, ACCEPT));
         fetch("a", 2, ShareDifferentialIT::renewing, batch(1, 1, RENEW));
         fetch("a", 3, ShareDifferentialIT::renewing);
-        same("a", 2, side -> acknowledgementOf(side.topic, 0, "a", 4, batch(2, 2, RENEW)).isRenewAck(true).build());
+        same(
+                "a",
+                2,
+                side -> acknowledgementOf(side.topic, 0, "a", 4, batch(2, 2, RENEW))
+                        .isRenewAck(true)
+                        .build());
         configure("share.renew.acknowledge.enable", "false");
         configure("share.record.lock.duration.ms", "45000");
-        assertThat(fetch("a", 5, ShareDifferentialIT::renewing, batch(0, 0, RENEW))).contains("TimeoutMs=45000");
+        assertThat(fetch("a", 5, ShareDifferentialIT::renewing, batch(0, 0, RENEW)))
+                .contains("TimeoutMs=45000");
     }
 
     @Test
@@ -494,12 +548,20 @@ class ShareDifferentialIT {
         fetch("a", 13, ShareDifferentialIT::briefly);
         differs(
                 "Kafka answers with an internal error",
-                answers("a", 2, side -> briefly(fetchOf(side, "a", 14)).maxBytes(-1).build()),
+                answers(
+                        "a",
+                        2,
+                        side -> briefly(fetchOf(side, "a", 14)).maxBytes(-1).build()),
                 error(ErrorCode.UNKNOWN_SERVER_ERROR),
                 "responses=[]");
         differs(
                 "Kafka answers with an internal error",
-                answers("a", 2, side -> briefly(fetchOf(side, "a", 15)).shareAcquireMode((byte) 2).build()),
+                answers(
+                        "a",
+                        2,
+                        side -> briefly(fetchOf(side, "a", 15))
+                                .shareAcquireMode((byte) 2)
+                                .build()),
                 error(ErrorCode.UNKNOWN_SERVER_ERROR),
                 error(ErrorCode.INVALID_REQUEST));
     }
@@ -521,12 +583,17 @@ class ShareDifferentialIT {
                 }
             }
         }
-        var end = ListOffsetsRequest.ListOffsetsPartition.builder().timestamp(-1).build();
+        var end =
+                ListOffsetsRequest.ListOffsetsPartition.builder().timestamp(-1).build();
         var topic = new ListOffsetsRequest.ListOffsetsTopic(name, List.of(end));
         until(
                 "admin",
                 7,
-                side -> ListOffsetsRequest.builder().replicaId(-1).isolationLevel((byte) 1).topics(List.of(topic)).build(),
+                side -> ListOffsetsRequest.builder()
+                        .replicaId(-1)
+                        .isolationLevel((byte) 1)
+                        .topics(List.of(topic))
+                        .build(),
                 "offset=6");
         differs(
                 "Kafka leaves the markers of transactions for the member to acknowledge as gaps",
@@ -555,8 +622,12 @@ class ShareDifferentialIT {
             heartbeat(name, "stranger", epoch, null);
         }
         assertThat(heartbeat(name, "a", 99, null)).contains(error(ErrorCode.FENCED_MEMBER_EPOCH));
-        same("a", 1, side -> new ShareGroupHeartbeatRequest(name, "a", side.memberEpochs.getOrDefault("a", 0), null, null));
-        assertThat(same(1, new ShareGroupDescribeRequest(List.of(name, "none", ""), true))).contains("Stable");
+        same(
+                "a",
+                1,
+                side -> new ShareGroupHeartbeatRequest(name, "a", side.memberEpochs.getOrDefault("a", 0), null, null));
+        assertThat(same(1, new ShareGroupDescribeRequest(List.of(name, "none", ""), true)))
+                .contains("Stable");
         heartbeat(name, "a", 0, topics);
         differs(
                 "a member that has no partition yet asks again sooner",
@@ -567,7 +638,10 @@ class ShareDifferentialIT {
         differs(
                 "a group is described once, so that a small request cannot get a huge response",
                 answers("admin", 1, side -> new ShareGroupDescribeRequest(List.of("none", "none"), false)).stream()
-                        .map(text -> Pattern.compile("groupId=").matcher(text).results().count() + " groups")
+                        .map(text -> Pattern.compile("groupId=")
+                                        .matcher(text)
+                                        .results()
+                                        .count() + " groups")
                         .toList(),
                 "2 groups",
                 "1 groups");
@@ -605,7 +679,8 @@ class ShareDifferentialIT {
             same(5, new DescribeGroupsRequest(List.of(name), false));
             same(6, new DescribeGroupsRequest(List.of(name), false));
             if (round == 0) {
-                assertThat(same(2, new DeleteGroupsRequest(List.of(name)))).contains("=" + ErrorCode.NON_EMPTY_GROUP.code());
+                assertThat(same(2, new DeleteGroupsRequest(List.of(name))))
+                        .contains("=" + ErrorCode.NON_EMPTY_GROUP.code());
                 heartbeat(name, "a", -1, null);
             }
         }
@@ -626,7 +701,9 @@ class ShareDifferentialIT {
     private static ApiMessage offsetsOf(String group, @Nullable String topic, Integer... partitions) {
         return new DescribeShareGroupOffsetsRequest(List.of(new DescribeShareGroupOffsetsRequestGroup(
                 group,
-                topic == null ? null : List.of(new DescribeShareGroupOffsetsRequestTopic(topic, List.of(partitions))))));
+                topic == null
+                        ? null
+                        : List.of(new DescribeShareGroupOffsetsRequestTopic(topic, List.of(partitions))))));
     }
 
     private static ApiMessage reset(String group, String topic, int partition, long offset) {
@@ -638,7 +715,8 @@ class ShareDifferentialIT {
 
     private static ApiMessage deletion(String group, String... topics) {
         return new DeleteShareGroupOffsetsRequest(
-                group, Stream.of(topics).map(DeleteShareGroupOffsetsRequestTopic::new).toList());
+                group,
+                Stream.of(topics).map(DeleteShareGroupOffsetsRequestTopic::new).toList());
     }
 
     @Test

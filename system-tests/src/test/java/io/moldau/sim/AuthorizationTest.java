@@ -224,7 +224,11 @@ class AuthorizationTest {
         for (Row row : rows()) {
             Set<ApiKey> onlyByIds = Set.of(ApiKey.SHARE_FETCH, ApiKey.SHARE_ACKNOWLEDGE);
             // These have one error for the whole request.
-            Set<ApiKey> whole = Set.of(ApiKey.INIT_PRODUCER_ID, ApiKey.SCAN, ApiKey.CONSUMER_GROUP_HEARTBEAT, ApiKey.SHARE_GROUP_HEARTBEAT);
+            Set<ApiKey> whole = Set.of(
+                    ApiKey.INIT_PRODUCER_ID,
+                    ApiKey.SCAN,
+                    ApiKey.CONSUMER_GROUP_HEARTBEAT,
+                    ApiKey.SHARE_GROUP_HEARTBEAT);
             if (row.needed().contains("TOPIC") && !whole.contains(row.api()) && !onlyByIds.contains(row.api())) {
                 int version = offered.getOrDefault(row.api(), List.of()).get(0);
                 AuthorizingCluster asked = row.api() == ApiKey.DELETE_TOPICS ? cluster(1) : cluster;

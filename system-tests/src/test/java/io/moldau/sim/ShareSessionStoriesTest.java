@@ -194,10 +194,13 @@ class ShareSessionStoriesTest {
     }
 
     private void produce(Client client, int partition, int count) {
-        var records = new MemoryRecords(Unpooled.wrappedBuffer(Batches.of(count, 0).buffer()));
+        var records =
+                new MemoryRecords(Unpooled.wrappedBuffer(Batches.of(count, 0).buffer()));
         var data = new TopicProduceData("", topicId, List.of(new PartitionProduceData(partition, records)));
-        var request = ProduceRequest.builder().acks((short) 1).timeoutMs(SOON_MS).topicData(List.of(data));
-        assertThat(soon(client.send(request.build(), ApiMessage.class)).toString()).contains("errorCode=0");
+        var request =
+                ProduceRequest.builder().acks((short) 1).timeoutMs(SOON_MS).topicData(List.of(data));
+        assertThat(soon(client.send(request.build(), ApiMessage.class)).toString())
+                .contains("errorCode=0");
     }
 
     private static Stream<PartitionData> partitions(ShareFetchResponse response) {

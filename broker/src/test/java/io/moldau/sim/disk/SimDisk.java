@@ -342,7 +342,9 @@ public final class SimDisk implements Disk {
 
     /** How many files were opened under a path with this part, and not closed. */
     public synchronized long openFiles(String pathPart) {
-        return openByPath.keySet().stream().filter(path -> path.contains(pathPart)).count();
+        return openByPath.keySet().stream()
+                .filter(path -> path.contains(pathPart))
+                .count();
     }
 
     /** Lets only so many logs keep their files open. */

@@ -46,7 +46,8 @@ final class AcknowledgeOperation {
         for (int i = 0; i < packed.length; i++) {
             packed[i] = types.get(i);
         }
-        batches.computeIfAbsent(id, first -> new ArrayList<>()).add(new Acknowledgement(firstOffset, lastOffset, packed));
+        batches.computeIfAbsent(id, first -> new ArrayList<>())
+                .add(new Acknowledgement(firstOffset, lastOffset, packed));
         isEmpty = false;
     }
 

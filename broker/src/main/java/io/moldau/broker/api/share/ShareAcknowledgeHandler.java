@@ -101,7 +101,8 @@ public final class ShareAcknowledgeHandler implements ApiHandler<ShareAcknowledg
         return ShareAcknowledgeResponse.builder()
                 .acquisitionLockTimeoutMs(ports.lockDurationMs(member))
                 .responses(topics)
-                .nodeEndpoints(leaders.nodes(node -> new NodeEndpoint(node.id(), node.host(), node.port(), node.rack())))
+                .nodeEndpoints(
+                        leaders.nodes(node -> new NodeEndpoint(node.id(), node.host(), node.port(), node.rack())))
                 .build();
     }
 

@@ -75,7 +75,8 @@ final class ShareFetchAnswer {
         return ShareFetchResponse.builder()
                 .acquisitionLockTimeoutMs(lockDurationMs)
                 .responses(topics)
-                .nodeEndpoints(leaders.nodes(node -> new NodeEndpoint(node.id(), node.host(), node.port(), node.rack())))
+                .nodeEndpoints(
+                        leaders.nodes(node -> new NodeEndpoint(node.id(), node.host(), node.port(), node.rack())))
                 .build();
     }
 

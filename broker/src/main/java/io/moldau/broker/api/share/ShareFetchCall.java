@@ -90,7 +90,8 @@ final class ShareFetchCall {
                 request,
                 loop,
                 ports.image().get(),
-                () -> Stream.concat(acknowledgements.partitions(), targets.stream().map(target -> target.id)),
+                () -> Stream.concat(
+                        acknowledgements.partitions(), targets.stream().map(target -> target.id)),
                 topics -> acknowledge(targets, topics));
     }
 
@@ -163,7 +164,9 @@ final class ShareFetchCall {
                 failed.add(topic);
                 answer.failed(target.id, forMembers(error));
             } else if (acquired != null) {
-                ports.metrics().of(topic).add(TopicMetric.BYTES_OUT, acquired.slice().sizeInBytes());
+                ports.metrics()
+                        .of(topic)
+                        .add(TopicMetric.BYTES_OUT, acquired.slice().sizeInBytes());
                 answer.acquired(target.id, acquired);
             } else if (target.mustReport) {
                 answer.name(target.id);
@@ -196,8 +199,8 @@ final class ShareFetchCall {
         }
         ShareMember member = session.member;
         List<Acknowledgement> releases = acquired.ranges().stream()
-                .map(range ->
-                        new Acknowledgement(range.firstOffset(), range.lastOffset(), new byte[] {Acknowledgement.RELEASE}))
+                .map(range -> new Acknowledgement(
+                        range.firstOffset(), range.lastOffset(), new byte[] {Acknowledgement.RELEASE}))
                 .toList();
         source.shard
                 .loop()

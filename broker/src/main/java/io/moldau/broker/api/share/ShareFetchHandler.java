@@ -62,7 +62,8 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequest> {
                         ErrorCode.SHARE_SESSION_LIMIT_REACHED, "the broker is at group.share.max.share.sessions");
             });
         } else {
-            int bytes = Math.min(Math.min(body.maxBytes(), maxBytes), request.quotas().admitFetch());
+            int bytes = Math.min(
+                    Math.min(body.maxBytes(), maxBytes), request.quotas().admitFetch());
             new ShareFetchCall(request, body, acknowledgements, bytes, session, ports).start();
         }
         request.parked();
