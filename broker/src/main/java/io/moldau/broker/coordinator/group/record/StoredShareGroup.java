@@ -19,7 +19,12 @@ public final class StoredShareGroup {
 
     void replay(ShareGroupRecord record) {
         if (record instanceof ShareGroupRecord.Member of) {
-            members.compute(of.member(), (id, before) -> of.value());
+            ShareMemberValue member = of.value();
+            if (member == null) {
+                members.remove(of.member());
+            } else {
+                members.put(of.member(), member);
+            }
         } else {
             epochs = ((ShareGroupRecord.Epochs) record).value();
         }
