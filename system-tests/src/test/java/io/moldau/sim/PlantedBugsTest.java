@@ -8,7 +8,6 @@ import io.moldau.sim.DiskMistake.Kind;
 import io.moldau.sim.DiskMistake.Target;
 import io.moldau.sim.Variant.Activity;
 import io.moldau.sim.check.BrokenRuleError;
-import io.moldau.sim.check.Rule;
 import io.moldau.sim.plant.AcknowledgesEarly;
 import io.moldau.sim.plant.CommitsAborted;
 import io.moldau.sim.plant.CommitsTooFar;
@@ -32,7 +31,6 @@ import io.moldau.sim.plant.RepeatsMarkers;
 import io.moldau.sim.plant.ReusesSequences;
 import io.moldau.sim.plant.SkipsTheJournal;
 import io.moldau.sim.plant.SpoilsMoves;
-import io.moldau.sim.plant.SpoilsQueues;
 import io.moldau.sim.plant.SpoilsTheBucket;
 import io.moldau.sim.plant.TrustsAnEmptyStore;
 import io.moldau.sim.plant.TrustsOlderBatches;
@@ -254,45 +252,6 @@ class PlantedBugsTest {
         assertFoundInTiers(SpoilsTheBucket::keepingSnapshots, 10);
     }
 
-    @Test
-    void finishingReleasedRecords() {
-        assertFoundInQueues(SpoilsQueues::finishingReleasedRecords, Rule.EACH_IS_DELIVERED);
-    }
-
-    @Test
-    @Tag("chaos") // like the one before
-    void skippingDeadLetters() {
-        assertFoundInQueues(SpoilsQueues::skippingDeadLetters, Rule.DEAD_LETTER_ARRIVES);
-    }
-
-    @Test
-    @Tag("chaos") // like the one before
-    void deliveringAbortedRecords() {
-        assertFoundInQueues(SpoilsQueues::deliveringAbortedRecords, Rule.NO_ABORTED_DELIVERY);
-    }
-
-    @Test
-    @Tag("chaos") // like the one before
-    void overrunningTheDeliveryLimit() {
-        assertFoundInQueues(SpoilsQueues::overrunningTheLimit, Rule.DELIVERY_LIMIT);
-    }
-
-    @Test
-    @Tag("chaos") // needs a member that stalls
-    void endingLocksEarly() {
-        assertFoundInQueues(SpoilsQueues::endingLocksEarly, Rule.ONE_HOLDER);
-    }
-
-    @Test
-    @Tag("chaos") // needs a change of leader
-    void readingAnOldDeliveryState() {
-        assertFoundInQueues(SpoilsQueues::readingAnOldState, Rule.FINISHED_STAYS);
-    }
-
-    private static void assertFoundInQueues(Supplier<Plant> plants, Rule rule) {
-        assertThat(assertFound(100, plants, ShareSimulation::new)).extracting(BrokenRuleError::rule).isEqualTo(rule);
-    }
-
     private static void assertFoundInTiers(Supplier<Plant> plants, int limit) {
         assertFound(limit, plants, seed -> Simulation.tiered(seed, Integer.MAX_VALUE));
     }
@@ -337,7 +296,7 @@ class PlantedBugsTest {
         assertFound(limit, plants, seed -> new Simulation(seed, schedules.apply(seed)));
     }
 
-    private static BrokenRuleError assertFound(int limit, Supplier<Plant> plants, LongFunction<Run> simulations) {
+    static BrokenRuleError assertFound(int limit, Supplier<Plant> plants, LongFunction<Run> simulations) {
         for (int seeds = 1; seeds <= limit; seeds++) {
             Plant plant = plants.get();
             Run run = simulations.apply(FROM + seeds - 1);
