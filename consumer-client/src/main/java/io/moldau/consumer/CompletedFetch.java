@@ -98,7 +98,8 @@ final class CompletedFetch<K, V> {
             }
             position = record.offset();
             recordBytes = size(record);
-            ConsumerRecord<K, V> result = deserialize(fetched.partition(), record, timestampType, leaderEpoch, keys, values);
+            ConsumerRecord<K, V> result =
+                    deserialize(fetched.partition(), record, timestampType, leaderEpoch, keys, values);
             position = record.offset() + 1;
             returned++;
             return result;
@@ -160,11 +161,18 @@ final class CompletedFetch<K, V> {
         records = reader.read(batch);
     }
 
-    static <K, V> ConsumerRecord<K, V> deserialize(TopicPartition partition, LogRecord record, TimestampType timestampType, int leaderEpoch, Deserializer<? extends K> keys, Deserializer<? extends V> values) {
+    static <K, V> ConsumerRecord<K, V> deserialize(
+            TopicPartition partition,
+            LogRecord record,
+            TimestampType timestampType,
+            int leaderEpoch,
+            Deserializer<? extends K> keys,
+            Deserializer<? extends V> values) {
         String topic = partition.topic();
         try {
             return new ConsumerRecord<>(
-                    partition, record.offset(),
+                    partition,
+                    record.offset(),
                     record.timestamp(),
                     timestampType,
                     leaderEpoch,

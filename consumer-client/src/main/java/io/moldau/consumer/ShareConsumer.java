@@ -293,7 +293,8 @@ public final class ShareConsumer<K, V> implements AutoCloseable {
             listener.onResult(
                     partition,
                     runs.stream()
-                            .flatMap(run -> LongStream.rangeClosed(run.first(), run.last()).boxed())
+                            .flatMap(run -> LongStream.rangeClosed(run.first(), run.last())
+                                    .boxed())
                             .toList(),
                     error);
         }
@@ -340,9 +341,12 @@ public final class ShareConsumer<K, V> implements AutoCloseable {
 
     private void await(CompletableFuture<Boolean> left, Deadline deadline) {
         try {
-            events.<Boolean>call(runtime.loop(), result -> {
-                var unused = left.thenAccept(result::complete);
-            }, deadline.left());
+            events.<Boolean>call(
+                    runtime.loop(),
+                    result -> {
+                        var unused = left.thenAccept(result::complete);
+                    },
+                    deadline.left());
         } catch (ConsumeException e) {
             // The leaders release the records when the connections close.
             LOG.info("group {}: closes without the last responses: {}", config.groupId(), e.getMessage());

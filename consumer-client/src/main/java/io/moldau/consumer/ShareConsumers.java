@@ -16,10 +16,11 @@ public final class ShareConsumers {
     public static <K, V> ShareConsumer<K, V> open(
             ShareConsumerConfig config, Deserializer<? extends K> keys, Deserializer<? extends V> values) {
         BackgroundEvents events = new BackgroundEvents(SystemClock.INSTANCE);
-        ClientRuntime runtime = ClientRuntime.start("share-consumer", config.consumer().client(), (where, cause) -> {
-            LOG.error("defect on {}", where, cause);
-            events.fail(cause);
-        });
+        ClientRuntime runtime =
+                ClientRuntime.start("share-consumer", config.consumer().client(), (where, cause) -> {
+                    LOG.error("defect on {}", where, cause);
+                    events.fail(cause);
+                });
         return on(runtime, config, keys, values, events);
     }
 

@@ -150,7 +150,8 @@ class ShareConsumerTest {
         acknowledgeError = ErrorCode.INVALID_RECORD_STATE;
         List<String> results = new ArrayList<>();
         try (var consumer = member()) {
-            consumer.onAcknowledged((partition, offsets, error) -> results.add(partition + " " + offsets + " " + error));
+            consumer.onAcknowledged(
+                    (partition, offsets, error) -> results.add(partition + " " + offsets + " " + error));
             assertThat(consumer.poll(LONG)).hasSize(2);
             assertThat(consumer.commitSync(LONG)).containsExactly(entry(T0, ErrorCode.INVALID_RECORD_STATE));
             assertThat(consumer.commitSync(LONG)).isEmpty();
@@ -262,8 +263,8 @@ class ShareConsumerTest {
     }
 
     private ShareConsumer<String, String> consumer(Deserializer<String> values, String... pairs) {
-        Map<String, String> properties =
-                new HashMap<>(Map.of("bootstrap.servers", cluster.bootstrap(), "group.id", "g", "retry.backoff.ms", "1"));
+        Map<String, String> properties = new HashMap<>(
+                Map.of("bootstrap.servers", cluster.bootstrap(), "group.id", "g", "retry.backoff.ms", "1"));
         for (int i = 0; i < pairs.length; i += 2) {
             properties.put(pairs[i], pairs[i + 1]);
         }
@@ -291,12 +292,15 @@ class ShareConsumerTest {
     }
 
     private static PartitionData.Builder row() {
-        return PartitionData.builder().records(new MemoryRecords(Unpooled.EMPTY_BUFFER)).currentLeader(new ShareFetchResponse.LeaderIdAndEpoch(-1, -1));
+        return PartitionData.builder()
+                .records(new MemoryRecords(Unpooled.EMPTY_BUFFER))
+                .currentLeader(new ShareFetchResponse.LeaderIdAndEpoch(-1, -1));
     }
 
     private void offerShareGroups() {
         cluster.brokers.forEach((id, broker) -> broker.on(
-                        ApiKey.SHARE_GROUP_HEARTBEAT, (request, header) -> heartbeat((ShareGroupHeartbeatRequest) request))
+                        ApiKey.SHARE_GROUP_HEARTBEAT,
+                        (request, header) -> heartbeat((ShareGroupHeartbeatRequest) request))
                 .on(ApiKey.SHARE_FETCH, (request, header) -> fetch(id, (ShareFetchRequest) request))
                 .on(ApiKey.SHARE_ACKNOWLEDGE, (request, header) -> acknowledge((ShareAcknowledgeRequest) request)));
     }
@@ -314,8 +318,11 @@ class ShareConsumerTest {
     }
 
     private ApiMessage fetch(int broker, ShareFetchRequest request) {
-        request.topics().forEach(topic -> topic.partitions().get(0).acknowledgementBatches()
-                .forEach(run -> note(run.acknowledgeTypes(), run.firstOffset(), run.lastOffset())));
+        request.topics()
+                .forEach(topic -> topic.partitions()
+                        .get(0)
+                        .acknowledgementBatches()
+                        .forEach(run -> note(run.acknowledgeTypes(), run.firstOffset(), run.lastOffset())));
         short moved = ErrorCode.NOT_LEADER_OR_FOLLOWER.code();
         Supplier<PartitionData> answer = broker == cluster.log(0).leader
                 ? Objects.requireNonNullElse(answers.poll(), () -> data(List.of()))
@@ -327,8 +334,11 @@ class ShareConsumerTest {
     }
 
     private ApiMessage acknowledge(ShareAcknowledgeRequest request) {
-        request.topics().forEach(topic -> topic.partitions().get(0).acknowledgementBatches()
-                .forEach(run -> note(run.acknowledgeTypes(), run.firstOffset(), run.lastOffset())));
+        request.topics()
+                .forEach(topic -> topic.partitions()
+                        .get(0)
+                        .acknowledgementBatches()
+                        .forEach(run -> note(run.acknowledgeTypes(), run.firstOffset(), run.lastOffset())));
         if (request.shareSessionEpoch() < 0) {
             ends.add("session");
         }

@@ -211,7 +211,8 @@ final class LayerRules {
     private ArchRule theConsumersLoopDoesNotDependOnTheUsersThread() {
         return noClasses()
                 .that()
-                .resideInAnyPackage(in("consumer.fetch"), in("consumer.group"), in("consumer.share"), in("consumer.assignor"))
+                .resideInAnyPackage(
+                        in("consumer.fetch"), in("consumer.group"), in("consumer.share"), in("consumer.assignor"))
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage(root + ".consumer")

@@ -29,9 +29,10 @@ class LibrariesIT {
             Pattern.compile("```java\n([^`]*public class (\\w+)[^`]*)```\n[^`]*```text\n([^`]*)```");
 
     @RegisterExtension
-    static final BrokerFixture BROKER = BrokerFixture.underTest(broker -> broker.with("group.initial.rebalance.delay.ms", "0")
-            .with("offsets.topic.num.partitions", "4")
-            .with("moldau.share.version", "1"));
+    static final BrokerFixture BROKER =
+            BrokerFixture.underTest(broker -> broker.with("group.initial.rebalance.delay.ms", "0")
+                    .with("offsets.topic.num.partitions", "4")
+                    .with("moldau.share.version", "1"));
 
     private static LibraryPrograms programs;
 

@@ -54,7 +54,8 @@ class ShareConsumerIT {
 
     @Test
     void withMoldau() throws Exception {
-        try (BrokerProcess broker = new BrokerProcess(BrokerKind.MOLDAU, BrokerFixture.freshDirectory("ShareConsumerIT"))) {
+        try (BrokerProcess broker =
+                new BrokerProcess(BrokerKind.MOLDAU, BrokerFixture.freshDirectory("ShareConsumerIT"))) {
             broker.with("moldau.share.version", "1").start();
             workThroughAQueue(broker.bootstrap());
         }
@@ -62,9 +63,12 @@ class ShareConsumerIT {
 
     private static void workThroughAQueue(String bootstrap) throws Exception {
         try (Admin admin = ClusterAdmin.of(ClientConfig.of(Map.of("bootstrap.servers", bootstrap)))) {
-            admin.createTopic(new NewTopic("jobs", 1, (short) 1, List.of(), Map.of(), false)).get();
+            admin.createTopic(new NewTopic("jobs", 1, (short) 1, List.of(), Map.of(), false))
+                    .get();
             var group = Map.of("share.auto.offset.reset", "earliest", "share.isolation.level", "read_committed");
-            admin.configs().alter(ConfigResource.group("workers"), group, Set.of()).get();
+            admin.configs()
+                    .alter(ConfigResource.group("workers"), group, Set.of())
+                    .get();
         }
         write(bootstrap);
         try (var first = member(bootstrap, "explicit", "record_limit", 5)) {
@@ -88,7 +92,8 @@ class ShareConsumerIT {
     }
 
     private static void write(String bootstrap) throws Exception {
-        var config = ProducerConfig.of(Map.of("bootstrap.servers", bootstrap, "transactional.id", "jobs", "linger.ms", "60000"));
+        var config = ProducerConfig.of(
+                Map.of("bootstrap.servers", bootstrap, "transactional.id", "jobs", "linger.ms", "60000"));
         try (var producer = Producers.open(config, Serializers.string(), Serializers.string())) {
             producer.initTransactions();
             for (String values : List.of("a b c d e f", "aborted", "last")) {
@@ -113,7 +118,8 @@ class ShareConsumerIT {
                 "share.acknowledgement.mode", mode,
                 "share.acquire.mode", acquire,
                 "max.poll.records", Integer.toString(records)));
-        ShareConsumer<String, String> consumer = ShareConsumers.open(config, Deserializers.string(), Deserializers.string());
+        ShareConsumer<String, String> consumer =
+                ShareConsumers.open(config, Deserializers.string(), Deserializers.string());
         consumer.subscribe(List.of("jobs"));
         return consumer;
     }

@@ -56,15 +56,16 @@ final class ReplicaView {
 
     /** The epoch in which the broker of a machine believes that it leads a partition; -1 if it does not. */
     int epochLedBy(String host, TopicPartition id) {
-        return world.timeline().observe(() -> brokers.stream()
-                .filter(node -> node.host().equals(host))
-                .map(SimNode::broker)
-                .filter(Objects::nonNull)
-                .map(broker -> broker.partitions().shardOf(id).find(id))
-                .filter(replica -> replica != null && replica.role() instanceof Role.Leader)
-                .mapToInt(replica -> replica.role().leaderEpoch())
-                .findAny()
-                .orElse(-1));
+        return world.timeline()
+                .observe(() -> brokers.stream()
+                        .filter(node -> node.host().equals(host))
+                        .map(SimNode::broker)
+                        .filter(Objects::nonNull)
+                        .map(broker -> broker.partitions().shardOf(id).find(id))
+                        .filter(replica -> replica != null && replica.role() instanceof Role.Leader)
+                        .mapToInt(replica -> replica.role().leaderEpoch())
+                        .findAny()
+                        .orElse(-1));
     }
 
     /** Asks the latest coordinator of a group, with its log; empty while none is active. */

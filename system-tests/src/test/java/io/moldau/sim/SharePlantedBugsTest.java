@@ -50,6 +50,8 @@ class SharePlantedBugsTest {
     }
 
     private static void assertBreaks(Supplier<Plant> plants, Rule rule) {
-        assertThat(PlantedBugsTest.assertFound(100, plants, ShareSimulation::new)).extracting(BrokenRuleError::rule).isEqualTo(rule);
+        assertThat(PlantedBugsTest.assertFound(100, plants, ShareSimulation::new))
+                .extracting(BrokenRuleError::rule)
+                .isEqualTo(rule);
     }
 }

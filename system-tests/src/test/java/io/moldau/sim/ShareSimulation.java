@@ -153,7 +153,8 @@ final class ShareSimulation implements Run {
         if (source == Source.TRANSACTIONAL) {
             transactions = world.transactions(TOPIC, PARTITIONS);
         } else {
-            SimWriter started = world.writer(TOPIC, PARTITIONS, SimWriter.Acks.ALL).unchecked();
+            SimWriter started =
+                    world.writer(TOPIC, PARTITIONS, SimWriter.Acks.ALL).unchecked();
             writer = source == Source.COMPACTED ? started.keyed(KEYS) : started;
         }
         // A backlog, of which the oldest records may be compacted or in the bucket.
@@ -164,7 +165,9 @@ final class ShareSimulation implements Run {
         if (source == Source.TIERED && chance.nextBoolean()) {
             world.bucket().slow(chance.nextInt(100));
             world.bucket()
-                    .inject(TierChange.FAULTS.get(chance.nextInt(TierChange.FAULTS.size())), any -> chance.nextInt(8) == 0);
+                    .inject(
+                            TierChange.FAULTS.get(chance.nextInt(TierChange.FAULTS.size())),
+                            any -> chance.nextInt(8) == 0);
         }
         world.runFor(300 + chance.nextInt(700));
         if (writer != null && chance.nextInt(4) > 0) {
@@ -186,7 +189,9 @@ final class ShareSimulation implements Run {
             world.addBrokers(Simulation.BROKERS, brokers);
             world.operator()
                     .createTopic(
-                            TOPIC, PARTITIONS, source == Source.COMPACTED ? Map.of("cleanup.policy", "compact") : Map.of());
+                            TOPIC,
+                            PARTITIONS,
+                            source == Source.COMPACTED ? Map.of("cleanup.policy", "compact") : Map.of());
         }
         if (hasLetters) {
             world.operator().createTopic(LETTERS, 1, Map.of("errors.deadletterqueue.group.enable", "true"));
@@ -239,7 +244,8 @@ final class ShareSimulation implements Run {
         if (!done) {
             throw Rule.QUEUE_EMPTIES.broken(
                     GROUP,
-                    states() + " of logs that end at " + world.endOffset(TOPIC, 0) + " and " + world.endOffset(TOPIC, 1));
+                    states() + " of logs that end at " + world.endOffset(TOPIC, 0) + " and "
+                            + world.endOffset(TOPIC, 1));
         }
         List<SortedSet<Long>> records = readRecords();
         List<SortedSet<Long>> letters = readLetters();
@@ -284,10 +290,11 @@ final class ShareSimulation implements Run {
 
     private Map<Integer, ShareState> states() {
         Map<Integer, ShareState> states = new TreeMap<>();
-        world.coordinator(GROUP).ifPresent(shard -> Replays.stateOf(shard)
-                .shareStates()
-                .of(GROUP)
-                .forEach((key, stored) -> states.put(key.partition(), stored.state())));
+        world.coordinator(GROUP)
+                .ifPresent(shard -> Replays.stateOf(shard)
+                        .shareStates()
+                        .of(GROUP)
+                        .forEach((key, stored) -> states.put(key.partition(), stored.state())));
         return states;
     }
 
@@ -302,7 +309,9 @@ final class ShareSimulation implements Run {
                 (pass, record) -> offsets.get(record.partition().partition()).add(record.offset()));
         long visible = transactions == null
                 ? -1
-                : IntStream.range(0, transactions.count()).filter(this::isVisible).count();
+                : IntStream.range(0, transactions.count())
+                        .filter(this::isVisible)
+                        .count();
         world.runUntil(
                 () -> IntStream.range(0, PARTITIONS)
                         .allMatch(partition -> visible < 0

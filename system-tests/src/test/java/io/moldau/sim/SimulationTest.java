@@ -28,7 +28,10 @@ class SimulationTest {
 
     @Test
     void noSeedBreaksAnInvariant() throws InterruptedException, ExecutionException {
-        Seeds.run("SimulationTest", SEEDS, seed -> seed % SHARED_EVERY == 0 ? new ShareSimulation(seed) : simulation(seed));
+        Seeds.run(
+                "SimulationTest",
+                SEEDS,
+                seed -> seed % SHARED_EVERY == 0 ? new ShareSimulation(seed) : simulation(seed));
     }
 
     static Simulation simulation(long seed) {

@@ -35,8 +35,8 @@ public record ShareConsumerConfig(
         ConfigValidation validation = new ConfigValidation();
         OF_THE_GROUP.stream()
                 .filter(properties::containsKey)
-                .forEach(key -> validation.problem(
-                        key + ": is not for a share consumer; set share." + key + " of the group"));
+                .forEach(key ->
+                        validation.problem(key + ": is not for a share consumer; set share." + key + " of the group"));
         OF_OTHER_GROUPS.stream()
                 .filter(properties::containsKey)
                 .forEach(key -> validation.problem(key + ": is not for a share consumer"));

@@ -28,6 +28,7 @@ public record Acknowledgements(Lease lease, List<Run> runs) {
     /** Whether one request may have these behind {@code earlier}; a lock that has ended must not fail other leases. */
     boolean continues(Acknowledgements earlier) {
         return lease.equals(earlier.lease)
-                && runs.get(0).first() > earlier.runs.get(earlier.runs.size() - 1).last();
+                && runs.get(0).first()
+                        > earlier.runs.get(earlier.runs.size() - 1).last();
     }
 }

@@ -222,8 +222,10 @@ public final class ShareFetcher {
             if (error == ErrorCode.UNSUPPORTED_VERSION) {
                 refuse(null, NOT_OFFERED);
             } else if (!passes(error)) {
-                refuse(null, "cannot fetch for share group " + requests.config().groupId() + ": "
-                        + Objects.requireNonNullElse(detail, error.message()));
+                refuse(
+                        null,
+                        "cannot fetch for share group " + requests.config().groupId() + ": "
+                                + Objects.requireNonNullElse(detail, error.message()));
             }
             client.refreshMetadata();
         }

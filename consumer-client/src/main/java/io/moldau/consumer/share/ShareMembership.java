@@ -1,6 +1,5 @@
 package io.moldau.consumer.share;
 
-import com.codahale.metrics.Timer;
 import io.moldau.config.ShareConsumerConfig;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;

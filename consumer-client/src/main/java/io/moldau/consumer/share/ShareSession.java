@@ -158,8 +158,9 @@ final class ShareSession {
                 return;
             }
             Map<Id, PartitionData> rows = new HashMap<>();
-            response.responses().forEach(topic -> topic.partitions()
-                    .forEach(data -> rows.put(new Id(topic.topicId(), data.partitionIndex()), data)));
+            response.responses()
+                    .forEach(topic -> topic.partitions()
+                            .forEach(data -> rows.put(new Id(topic.topicId(), data.partitionIndex()), data)));
             report(sent, rows, PartitionData::acknowledgeErrorCode);
             for (SharedPartition partition : wanted) {
                 PartitionData data = rows.get(Id.of(partition));
@@ -178,8 +179,9 @@ final class ShareSession {
                 return;
             }
             Map<Id, ShareAcknowledgeResponse.PartitionData> rows = new HashMap<>();
-            response.responses().forEach(topic -> topic.partitions()
-                    .forEach(data -> rows.put(new Id(topic.topicId(), data.partitionIndex()), data)));
+            response.responses()
+                    .forEach(topic -> topic.partitions()
+                            .forEach(data -> rows.put(new Id(topic.topicId(), data.partitionIndex()), data)));
             report(sent, rows, ShareAcknowledgeResponse.PartitionData::errorCode);
             succeed(last);
         });

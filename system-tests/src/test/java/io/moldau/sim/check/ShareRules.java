@@ -121,8 +121,8 @@ public record ShareRules(ShareTraffic traffic, int lockMs, int limit) {
 
     private static boolean mayHave(int partition, Story story, byte type) {
         return story.acknowledgements().stream()
-                .anyMatch(one -> one.type() == type
-                        && !REFUSALS.contains(one.exchange().result(partition)));
+                .anyMatch(one ->
+                        one.type() == type && !REFUSALS.contains(one.exchange().result(partition)));
     }
 
     private BrokenRuleError broken(Rule rule, int partition, long offset) {

@@ -67,7 +67,8 @@ public final class ShareTraffic implements Tamper {
         long answeredMs = Long.MAX_VALUE;
         ErrorCode error = ErrorCode.REQUEST_TIMED_OUT;
 
-        Exchange(RequestHeader header, String host, String member, Session session, long number, long nowMs, int[] led) {
+        Exchange(
+                RequestHeader header, String host, String member, Session session, long number, long nowMs, int[] led) {
             this.header = header;
             this.host = host;
             this.member = member;
@@ -155,14 +156,26 @@ public final class ShareTraffic implements Tamper {
         if (message instanceof ShareFetchRequest fetch) {
             unansweredFetches++;
             Exchange exchange = begin(connection, header, host, fetch.memberId(), fetch.shareSessionEpoch());
-            fetch.topics().forEach(topic -> topic.partitions().forEach(row -> row.acknowledgementBatches()
-                    .forEach(run -> note(
-                            exchange, row.partitionIndex(), run.firstOffset(), run.lastOffset(), run.acknowledgeTypes()))));
+            fetch.topics()
+                    .forEach(topic -> topic.partitions()
+                            .forEach(row -> row.acknowledgementBatches()
+                                    .forEach(run -> note(
+                                            exchange,
+                                            row.partitionIndex(),
+                                            run.firstOffset(),
+                                            run.lastOffset(),
+                                            run.acknowledgeTypes()))));
         } else if (message instanceof ShareAcknowledgeRequest only) {
             Exchange exchange = begin(connection, header, host, only.memberId(), only.shareSessionEpoch());
-            only.topics().forEach(topic -> topic.partitions().forEach(row -> row.acknowledgementBatches()
-                    .forEach(run -> note(
-                            exchange, row.partitionIndex(), run.firstOffset(), run.lastOffset(), run.acknowledgeTypes()))));
+            only.topics()
+                    .forEach(topic -> topic.partitions()
+                            .forEach(row -> row.acknowledgementBatches()
+                                    .forEach(run -> note(
+                                            exchange,
+                                            row.partitionIndex(),
+                                            run.firstOffset(),
+                                            run.lastOffset(),
+                                            run.acknowledgeTypes()))));
         }
     }
 
@@ -201,14 +214,16 @@ public final class ShareTraffic implements Tamper {
         if (message instanceof ShareFetchResponse fetched) {
             unansweredFetches--;
             exchange.error = ErrorCode.of(fetched.errorCode());
-            fetched.responses().forEach(topic -> topic.partitions().forEach(row -> {
-                exchange.results.put(row.partitionIndex(), ErrorCode.of(row.acknowledgeErrorCode()));
-                row.acquiredRecords().forEach(range -> deliver(exchange, row.partitionIndex(), range));
-            }));
+            fetched.responses()
+                    .forEach(topic -> topic.partitions().forEach(row -> {
+                        exchange.results.put(row.partitionIndex(), ErrorCode.of(row.acknowledgeErrorCode()));
+                        row.acquiredRecords().forEach(range -> deliver(exchange, row.partitionIndex(), range));
+                    }));
         } else if (message instanceof ShareAcknowledgeResponse only) {
             exchange.error = ErrorCode.of(only.errorCode());
-            only.responses().forEach(topic -> topic.partitions()
-                    .forEach(row -> exchange.results.put(row.partitionIndex(), ErrorCode.of(row.errorCode()))));
+            only.responses()
+                    .forEach(topic -> topic.partitions()
+                            .forEach(row -> exchange.results.put(row.partitionIndex(), ErrorCode.of(row.errorCode()))));
         }
         if (exchange.error == ErrorCode.NONE) {
             exchange.session.aliveMs = exchange.arrivedMs;

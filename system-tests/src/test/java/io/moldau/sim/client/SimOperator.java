@@ -161,7 +161,8 @@ public final class SimOperator {
     }
 
     private void alter(AlterConfigsResource resource) {
-        IncrementalAlterConfigsRequest request = IncrementalAlterConfigsRequest.builder().resources(List.of(resource))
+        IncrementalAlterConfigsRequest request = IncrementalAlterConfigsRequest.builder()
+                .resources(List.of(resource))
                 .build();
         add(() -> client.sendToAny(call(
                 request,

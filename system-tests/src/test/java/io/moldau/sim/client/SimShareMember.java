@@ -54,15 +54,24 @@ public final class SimShareMember {
         this.chance = chance;
         this.sink = sink;
         this.settings = Map.of(
-                "bootstrap.servers", world.bootstrap(),
-                "group.id", group,
-                "share.acknowledgement.mode", chance.nextInt(4) == 0 ? "implicit" : "explicit",
-                "share.acquire.mode", chance.nextBoolean() ? "record_limit" : "batch_optimized",
-                "max.poll.records", List.of("2", "10", "500").get(chance.nextInt(3)),
-                "fetch.max.bytes", chance.nextInt(4) == 0 ? "1000" : "1000000",
-                "max.poll.interval.ms", "2500",
-                "request.timeout.ms", "3000",
-                "metadata.max.age.ms", "2000");
+                "bootstrap.servers",
+                world.bootstrap(),
+                "group.id",
+                group,
+                "share.acknowledgement.mode",
+                chance.nextInt(4) == 0 ? "implicit" : "explicit",
+                "share.acquire.mode",
+                chance.nextBoolean() ? "record_limit" : "batch_optimized",
+                "max.poll.records",
+                List.of("2", "10", "500").get(chance.nextInt(3)),
+                "fetch.max.bytes",
+                chance.nextInt(4) == 0 ? "1000" : "1000000",
+                "max.poll.interval.ms",
+                "2500",
+                "request.timeout.ms",
+                "3000",
+                "metadata.max.age.ms",
+                "2000");
     }
 
     /** Starts a process that accepts, releases, rejects, renews, stalls, leaves and crashes at random. */

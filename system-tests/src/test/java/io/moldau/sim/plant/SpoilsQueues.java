@@ -61,7 +61,12 @@ public final class SpoilsQueues {
                     var reply = replies.get(i);
                     Object state = reply.state();
                     if (state != null) {
-                        replies.set(i, Rows.with(reply, "state", first.computeIfAbsent(calls.get(i).partition(), any -> state)));
+                        replies.set(
+                                i,
+                                Rows.with(
+                                        reply,
+                                        "state",
+                                        first.computeIfAbsent(calls.get(i).partition(), any -> state)));
                     }
                 }
                 return Rows.with(answer, "replies", replies);
@@ -74,10 +79,23 @@ public final class SpoilsQueues {
             @Override
             ApiMessage editRequest(String from, String to, ApiMessage request) {
                 ShareAcknowledgeRequest all = (ShareAcknowledgeRequest) request;
-                return each(all, "topics", all.topics(), topic -> each(
-                        topic, "partitions", topic.partitions(), row -> each(
-                                row, "acknowledgementBatches", row.acknowledgementBatches(), run -> each(
-                                        run, "acknowledgeTypes", run.acknowledgeTypes(), type -> type == sent ? understood : type))));
+                return each(
+                        all,
+                        "topics",
+                        all.topics(),
+                        topic -> each(
+                                topic,
+                                "partitions",
+                                topic.partitions(),
+                                row -> each(
+                                        row,
+                                        "acknowledgementBatches",
+                                        row.acknowledgementBatches(),
+                                        run -> each(
+                                                run,
+                                                "acknowledgeTypes",
+                                                run.acknowledgeTypes(),
+                                                type -> type == sent ? understood : type))));
             }
         };
     }
@@ -87,10 +105,18 @@ public final class SpoilsQueues {
             @Override
             ApiMessage editRequest(String from, String to, ApiMessage request) {
                 IncrementalAlterConfigsRequest all = (IncrementalAlterConfigsRequest) request;
-                return each(all, "resources", all.resources(), resource -> each(
-                        resource, "configs", resource.configs(), config -> config.name().equals(key)
-                                ? Rows.with(config, "value", change.apply(Objects.requireNonNull(config.value())))
-                                : config));
+                return each(
+                        all,
+                        "resources",
+                        all.resources(),
+                        resource -> each(
+                                resource,
+                                "configs",
+                                resource.configs(),
+                                config -> config.name().equals(key)
+                                        ? Rows.with(
+                                                config, "value", change.apply(Objects.requireNonNull(config.value())))
+                                        : config));
             }
         };
     }

@@ -54,7 +54,9 @@ public final class Consume extends ClusterCommand {
             description = "Read as a member of this group, from its committed offsets")
     private @Nullable String group;
 
-    @Option(names = "--share", description = "The group is a share group: its members take records from the same partitions")
+    @Option(
+            names = "--share",
+            description = "The group is a share group: its members take records from the same partitions")
     private boolean share;
 
     @Option(
@@ -133,7 +135,12 @@ public final class Consume extends ClusterCommand {
         this(console, admins, readers, groupReaders, all -> new ShareConsumerReader(all, console.err()));
     }
 
-    Consume(Console console, AdminFactory admins, RecordReader.Factory readers, GroupReader.Factory groupReaders, GroupReader.Factory shareReaders) {
+    Consume(
+            Console console,
+            AdminFactory admins,
+            RecordReader.Factory readers,
+            GroupReader.Factory groupReaders,
+            GroupReader.Factory shareReaders) {
         super(console, admins);
         this.shareReaders = shareReaders;
         this.readers = readers;
@@ -207,7 +214,8 @@ public final class Consume extends ClusterCommand {
             throw new Failure("--regex and --partition do not work with --share, which takes whole topics by name");
         }
         if (exit) {
-            throw new Failure("--exit does not work with --share: records may return to a queue at any time; use --max");
+            throw new Failure(
+                    "--exit does not work with --share: records may return to a queue at any time; use --max");
         }
         Map<String, String> all = consumerProperties();
         all.put("group.id", group);

@@ -231,7 +231,8 @@ class ConsumeTest {
         for (String flag : List.of("--from=beginning", "--tail=1", "--partition=0", "--regex", "--exit")) {
             assertThat(run("t", "--share", "--group", "g", flag)).as(flag).isOne();
         }
-        assertThat(console.err().lines().filter(line -> line.contains("not work with --share"))).hasSize(5);
+        assertThat(console.err().lines().filter(line -> line.contains("not work with --share")))
+                .hasSize(5);
     }
 
     private int run(String... arguments) {
@@ -243,7 +244,8 @@ class ConsumeTest {
                             return new FakeAdmin().topic("t", 2).topic("u", 1);
                         },
                         properties -> topic,
-                        group::open, shareGroup::open),
+                        group::open,
+                        shareGroup::open),
                 arguments);
     }
 }
