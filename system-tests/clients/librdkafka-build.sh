@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds librdkafka from the sources in Confluent's npm package, unless it is built, and prints its directory.
 # Debian's release is too old for the consumer protocol. Needs npm, make, gcc, g++ and zlib's headers.
-#   librdkafka-build.sh            the library, and librdkafka_member.c as "member"
+#   librdkafka-build.sh            the library, with librdkafka_member.c as "member" and librdkafka_worker.c as "worker"
 #   librdkafka-build.sh --suite    also its own tests
 set -euo pipefail
 unset CDPATH
@@ -25,7 +25,9 @@ if [ ! -f Makefile.config ]; then
   quietly ./configure --disable-optimization --disable-debug-symbols --disable-curl --disable-gssapi --disable-zstd --disable-lz4-ext
 fi
 quietly make -C src
-[ member -nt "$here/librdkafka_member.c" ] || quietly gcc -Wall -Wextra -Werror -isystem src -o member "$here/librdkafka_member.c" -Lsrc -lrdkafka "-Wl,-rpath,$directory/src"
+for program in member worker; do
+  [ $program -nt "$here/librdkafka_$program.c" ] || quietly gcc -Wall -Wextra -Werror -isystem src -o $program "$here/librdkafka_$program.c" -Lsrc -lrdkafka "-Wl,-rpath,$directory/src"
+done
 if [ "${1:-}" = --suite ]; then
   quietly make -C src-cpp
   quietly make -C tests build
