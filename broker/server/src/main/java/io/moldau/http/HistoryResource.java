@@ -14,6 +14,7 @@ import io.moldau.http.history.Series;
 import io.moldau.http.history.SeriesTable;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.Listing;
 import io.moldau.report.TopicFinder;
 import java.time.InstantSource;
@@ -137,9 +138,13 @@ final class HistoryResource implements Resource, AutoCloseable {
 
     private Reply ofGroup(Admin admin, String group) {
         // The coordinator refuses a hidden group, and leaves out the offsets of hidden topics.
-        Set<String> topics = Futures.await(admin.groups().committed(group)).keySet().stream()
-                .map(partition -> partition.topic())
-                .collect(Collectors.toSet());
+        Set<TopicPartition> partitions =
+                Futures.await(admin.groups().committed(group)).keySet();
+        if (partitions.isEmpty()) {
+            partitions = Futures.await(admin.groups().shares().offsets(group)).keySet();
+        }
+        Set<String> topics =
+                partitions.stream().map(partition -> partition.topic()).collect(Collectors.toSet());
         return reply(List.of(Measure.LAG), (table, measure) -> table.lagOf(group, topics));
     }
 

@@ -24,12 +24,14 @@ final class Reading {
     private static final String TRAFFIC = "traffic";
     private static final String REPLICAS = "replicas";
     private static final String OFFSETS = "offsets";
+    private static final String SHARE_OFFSETS = "share_offsets";
 
     /** The relations and columns that a sample needs. */
     static final Map<String, List<String>> COLUMNS = Map.of(
             TRAFFIC, List.of("topic", "records_in", "bytes_in"),
             REPLICAS, List.of("topic", "partition", "role", "high_watermark", "size_bytes"),
-            OFFSETS, List.of("topic", "partition", "group_id", "committed_offset"));
+            OFFSETS, List.of("topic", "partition", "group_id", "committed_offset"),
+            SHARE_OFFSETS, List.of("topic", "partition", "group_id", "start_offset", "done"));
 
     private static final List<Measure> RATES = List.of(Measure.RECORDS_PER_SECOND, Measure.BYTES_PER_SECOND);
     private static final List<Measure> OF_LOGS =
@@ -58,7 +60,7 @@ final class Reading {
         Map<Integer, Fragment> replicas = answers(gathered, REPLICAS);
         addSizes(image, replicas, values);
         Map<Integer, Fragment> offsets = answers(gathered, OFFSETS);
-        addLags(image, replicas, offsets, values);
+        addLags(image, replicas, offsets, answers(gathered, SHARE_OFFSETS), values);
         earlier = image;
         TopicMetadata stored = image.topic(GroupCoordinatorKind.TOPIC);
         return new Sample(
@@ -142,6 +144,7 @@ final class Reading {
             MetadataImage image,
             Map<Integer, Fragment> replicas,
             Map<Integer, Fragment> offsets,
+            Map<Integer, Fragment> shareOffsets,
             Map<Series, Double> values) {
         Map<TopicPartition, Long> ends = new HashMap<>();
         replicas.values().stream()
@@ -154,6 +157,11 @@ final class Reading {
                 .flatMap(fragment -> fragment.rows().stream())
                 .filter(row -> number(row, 3) >= 0)
                 .forEach(row -> committed.merge(Map.entry(text(row, 2), partition(row)), number(row, 3), Math::max));
+        shareOffsets.values().stream()
+                .flatMap(fragment -> fragment.rows().stream())
+                .filter(row -> row.get(3) != null)
+                .forEach(row -> committed.merge(
+                        Map.entry(text(row, 2), partition(row)), number(row, 3) + number(row, 4), Math::max));
         committed.forEach((key, offset) -> {
             TopicPartition partition = key.getValue();
             if (image.partition(partition.topic(), partition.partition()) != null) {

@@ -112,7 +112,8 @@ const one = group => [
     ['Behind by', duration(behind(group))],
     ['Coordinator', link('brokers', group.coordinator, `broker ${group.coordinator}`)]
   ] }),
-  group.type === 'share' ? h(Oldest, { group }) : h(History, { of: { group: group.group }, now: { lag: lag(group) } }),
+  h(History, { of: { group: group.group }, now: { lag: lag(group) } }),
+  h(Oldest, { group }),
   h(Table, {
     caption: 'Partitions',
     search: 'Search partitions',

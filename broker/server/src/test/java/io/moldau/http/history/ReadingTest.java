@@ -57,6 +57,12 @@ class ReadingTest {
                 HashTreePMap.from(Map.of("orders", topic("orders"), "__consumer_offsets", topic("__consumer_offsets"))),
                 HashTreePMap.empty(),
                 true);
+        fragments.add(new Fragment(
+                "share_offsets",
+                1,
+                nowMs,
+                List.of(Row.of("orders", 0L, "workers", 5L, 3L), Row.of("orders", 0L, "fresh", null, 0L)),
+                null));
         return reading.next(nowMs, image, new Gathered(fragments));
     }
 
@@ -80,6 +86,13 @@ class ReadingTest {
                 .containsEntry(Series.ofBroker(RECORDS_PER_SECOND, 2), 0.0)
                 .containsEntry(Series.ofBroker(DISK_BYTES, 2), 700.0)
                 .containsEntry(Series.ofGroup("billing", "orders"), 40.0);
+    }
+
+    @Test
+    void theLagOfAShareGroupLeavesOutWhatIsDone() {
+        assertThat(after10s(20).values())
+                .containsEntry(Series.ofGroup("workers", "orders"), 12.0)
+                .doesNotContainKey(Series.ofGroup("fresh", "orders"));
     }
 
     @Test
