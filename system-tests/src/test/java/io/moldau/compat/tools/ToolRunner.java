@@ -228,6 +228,7 @@ final class ToolRunner {
             case "kafka-configs" -> "ConfigCommand";
             case "kafka-console-consumer" -> "consumer.ConsoleConsumer";
             case "kafka-console-producer" -> "ConsoleProducer";
+            case "kafka-console-share-consumer" -> "consumer.ConsoleShareConsumer";
             case "kafka-consumer-groups" -> "consumer.group.ConsumerGroupCommand";
             case "kafka-consumer-perf-test" -> "ConsumerPerformance";
             case "kafka-delegation-tokens" -> "DelegationTokenCommand";
@@ -242,6 +243,7 @@ final class ToolRunner {
             case "kafka-producer-perf-test" -> "ProducerPerformance";
             case "kafka-reassign-partitions" -> "reassign.ReassignPartitionsCommand";
             case "kafka-replica-verification" -> "ReplicaVerificationTool";
+            case "kafka-share-groups" -> "consumer.group.ShareGroupCommand";
             case "kafka-topics" -> "TopicCommand";
             case "kafka-transactions" -> "TransactionsCommand";
             case "kafka-verifiable-consumer" -> "VerifiableConsumer";
