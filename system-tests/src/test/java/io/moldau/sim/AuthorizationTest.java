@@ -174,6 +174,24 @@ class AuthorizationTest {
         shows(cluster, "DESCRIBE_TOPIC", ApiKey.DELETE_TOPICS, 6, "name=null " + cluster.topicId(), "name=t,");
     }
 
+    @Test
+    void theDeliveriesOfAShareGroupShowOnlyTopicsThatTheClientMayDescribe() {
+        AuthorizingCluster cluster = inUse();
+        assertThat(cluster.errors(ApiKey.ALTER_SHARE_GROUP_OFFSETS, 0, "groupId=gq"))
+                .isEmpty();
+        assertThat(
+                        cluster.errors(
+                                ApiKey.SHARE_FETCH,
+                                1,
+                                cluster.topicId()
+                                        + " groupId=gq memberId=m maxWaitMs=1000 maxRecords=1 batchSize=1 maxBytes=1000 minBytes=1 acknowledgementBatches=none forgottenTopicsData=none"))
+                .isEmpty();
+
+        shows(cluster, "DESCRIBE_TOPIC", ApiKey.DESCRIBE_SHARE_DELIVERIES, 0, "groupId=gq", "topic=t,");
+        assertThat(cluster.ask(ApiKey.DESCRIBE_SHARE_DELIVERIES, 0, "groupId=g"))
+                .contains("partitions=[]");
+    }
+
     private static void shows(
             AuthorizingCluster cluster, String either, ApiKey api, int version, String settings, String text) {
         cluster.allowAllBut(permissions(either));

@@ -1,21 +1,19 @@
 package io.moldau.sim;
 
-import io.moldau.broker.relations.Row;
-import io.moldau.protocol.relations.Relation;
-import io.moldau.protocol.relations.View;
-import io.moldau.broker.inspect.relations.Catalog;
-import io.moldau.broker.inspect.relations.Source;
-import java.util.concurrent.CompletableFuture;
-import java.util.HashMap;
 import static io.moldau.sim.RuledCluster.LIMIT_MS;
 import static io.moldau.sim.RuledCluster.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.inspect.relations.Catalog;
+import io.moldau.broker.inspect.relations.Source;
 import io.moldau.broker.partition.PartitionShard;
+import io.moldau.broker.relations.Row;
 import io.moldau.controller.store.ControllerEpochNode;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.protocol.message.ConsumerGroupHeartbeatRequest;
+import io.moldau.protocol.relations.Relation;
+import io.moldau.protocol.relations.View;
 import io.moldau.sim.client.Consumption;
 import io.moldau.sim.client.SimCommitter;
 import io.moldau.sim.client.SimWriter;
@@ -23,9 +21,11 @@ import io.moldau.sim.plant.AssignsTwice;
 import io.moldau.sim.plant.MisstatesPartitions;
 import io.moldau.sim.store.Reachability;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -169,7 +169,21 @@ class BrokenInvariantsTest {
 
     @Test
     void aLockThatDoesNotEnd() {
-        Map<String, Object> row = new HashMap<>(Map.of("group_id", "workers", "topic", "orders", "partition", 0L, "start_offset", 7L, "oldest_member_id", "slow", "oldest_state", "acquired", "oldest_left_ms", -500L));
+        Map<String, Object> row = new HashMap<>(Map.of(
+                "group_id",
+                "workers",
+                "topic",
+                "orders",
+                "partition",
+                0L,
+                "start_offset",
+                7L,
+                "oldest_member_id",
+                "slow",
+                "oldest_state",
+                "acquired",
+                "oldest_left_ms",
+                -500L));
         report("share_partitions", row);
         world.runFor(NAMED_WITHIN_MS);
         assertThat(RuledCluster.violations(world)).isEmpty();
@@ -186,7 +200,8 @@ class BrokenInvariantsTest {
         catalog.registerFixed(() -> List.of(new Source<>(
                 View.ofRows(relation),
                 Source.Scope.EACH_BROKER,
-                () -> CompletableFuture.completedFuture(List.of(Row.of(relation.columnNames().stream().map(row::get).toArray()))))));
+                () -> CompletableFuture.completedFuture(List.of(
+                        Row.of(relation.columnNames().stream().map(row::get).toArray()))))));
     }
 
     @Test

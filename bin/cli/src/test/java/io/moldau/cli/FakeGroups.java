@@ -1,21 +1,21 @@
 package io.moldau.cli;
 
-import io.moldau.admin.ShareDeliveries;
-import io.moldau.admin.ShareOffset;
-import io.moldau.admin.ShareGroupAdmin;
-import java.util.Set;
 import io.moldau.admin.GroupAdmin;
 import io.moldau.admin.GroupDescription;
 import io.moldau.admin.GroupDescription.Epochs;
 import io.moldau.admin.GroupDescription.MemberDescription;
 import io.moldau.admin.GroupListing;
 import io.moldau.admin.PartialResult;
+import io.moldau.admin.ShareDeliveries;
+import io.moldau.admin.ShareGroupAdmin;
+import io.moldau.admin.ShareOffset;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;

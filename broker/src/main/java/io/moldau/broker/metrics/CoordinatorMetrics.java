@@ -32,15 +32,15 @@ public record CoordinatorMetrics(MetricTable table) {
         count(coordinator, "group-count", GroupCounts::consumerGroups, "protocol", "consumer");
         count(coordinator, "group-count", GroupCounts::shareGroups, "protocol", "share");
         for (String state : List.of("Empty", "Assigning", "Reconciling", "Stable", "Dead")) {
-            Attributes inState = new Attributes(table.clock())
-                    .value("consumer-group-count", () -> (long) table.snapshot().groups().consumerByState().getOrDefault(state, 0));
+            Attributes inState = new Attributes(table.clock()).value("consumer-group-count", () ->
+                    (long) table.snapshot().groups().consumerByState().getOrDefault(state, 0));
             if (!state.equals("Assigning") && !state.equals("Reconciling")) {
-                inState.value("share-group-count", () -> (long) table.snapshot().groups().shareByState().getOrDefault(state, 0));
+                inState.value("share-group-count", () ->
+                        (long) table.snapshot().groups().shareByState().getOrDefault(state, 0));
             }
             coordinator.attributes(inState, "state", state);
         }
-        
-        
+
         coordinator.attributes(loading(GroupCoordinatorKind.TOPIC)
                 .rate("offset-commit-count", "offset-commit-rate", () -> counts.get(GroupMetric.OFFSETS_COMMITTED))
                 .rate(
@@ -56,7 +56,10 @@ public record CoordinatorMetrics(MetricTable table) {
                         "consumer-group-rebalance-count",
                         "consumer-group-rebalance-rate",
                         () -> counts.get(GroupMetric.CONSUMER_REBALANCES))
-                .rate("share-group-rebalance-count", "share-group-rebalance-rate", () -> counts.get(GroupMetric.SHARE_REBALANCES)));
+                .rate(
+                        "share-group-rebalance-count",
+                        "share-group-rebalance-rate",
+                        () -> counts.get(GroupMetric.SHARE_REBALANCES)));
     }
 
     private void count(MetricGroup type, String attribute, ToLongFunction<GroupCounts> count, String... tags) {

@@ -1,15 +1,15 @@
 package io.moldau.broker.metrics;
 
-import io.moldau.protocol.runtime.Loop;
-import io.moldau.protocol.api.TopicPartition;
 import io.moldau.broker.share.ShareCount;
-import io.moldau.broker.share.ShareStatus;
 import io.moldau.broker.share.ShareShard;
-import java.util.function.ToIntFunction;
+import io.moldau.broker.share.ShareStatus;
+import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.runtime.Loop;
 import java.util.HashMap;
-import java.util.Set;
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.ToIntFunction;
 
 /** The metrics of what this broker delivers to share groups. */
 public final class ShareMetrics {
@@ -42,8 +42,17 @@ public final class ShareMetrics {
     /** Adds the metrics to the table. */
     public void register() {
         MetricGroup kafka = table.server("ShareGroupMetrics");
-        Map.of("Accept", ShareCount.ACCEPTED, "Release", ShareCount.RELEASED, "Reject", ShareCount.REJECTED, "Renew", ShareCount.RENEWED)
-                .forEach((type, what) -> kafka.meter("RecordAcknowledgementsPerSec", () -> count(what), "ackType", type));
+        Map.of(
+                        "Accept",
+                        ShareCount.ACCEPTED,
+                        "Release",
+                        ShareCount.RELEASED,
+                        "Reject",
+                        ShareCount.REJECTED,
+                        "Renew",
+                        ShareCount.RENEWED)
+                .forEach((type, what) ->
+                        kafka.meter("RecordAcknowledgementsPerSec", () -> count(what), "ackType", type));
         MetricGroup own = table.group("moldau", "ShareGroups");
         own.meter("DeliveriesPerSec", () -> count(ShareCount.ACQUIRED));
         own.meter("ExpiredLocksPerSec", () -> count(ShareCount.EXPIRED));
@@ -51,7 +60,11 @@ public final class ShareMetrics {
         own.meter("DeadLettersPerSec", () -> count(ShareCount.DEAD_LETTERS));
         own.meter("StateWritesPerSec", () -> count(ShareCount.WRITES));
         own.meter("FailedStateWritesPerSec", () -> count(ShareCount.FAILED_WRITES));
-        own.gauge("UnwrittenDeadLetters", () -> latest.values().stream().mapToLong(ShareStatus::unwrittenLetters).sum());
+        own.gauge(
+                "UnwrittenDeadLetters",
+                () -> latest.values().stream()
+                        .mapToLong(ShareStatus::unwrittenLetters)
+                        .sum());
         table.onTick(this::tick);
     }
 
@@ -66,8 +79,12 @@ public final class ShareMetrics {
         MetricGroup partitions = table.server("SharePartitionMetrics");
         Set<Place> now = latest.keySet();
         GAUGES.forEach((name, value) -> {
-            shown.stream().filter(place -> !now.contains(place)).forEach(gone -> table.remove(partitions.name(name, gone.tags())));
-            now.stream().filter(place -> !shown.contains(place)).forEach(added -> partitions.gauge(name, () -> read(added, value), added.tags()));
+            shown.stream()
+                    .filter(place -> !now.contains(place))
+                    .forEach(gone -> table.remove(partitions.name(name, gone.tags())));
+            now.stream()
+                    .filter(place -> !shown.contains(place))
+                    .forEach(added -> partitions.gauge(name, () -> read(added, value), added.tags()));
         });
         shown = now;
         loop.execute(() -> ShareStatus.gather(shards, any -> true, loop, all -> {

@@ -85,8 +85,11 @@ final class ClusterGroups implements GroupAdmin {
     @Override
     public CompletableFuture<Map<String, Map<TopicPartition, Long>>> committedBy(Collection<GroupListing> groups) {
         List<CompletableFuture<Map<String, Map<TopicPartition, Long>>>> requests = new ArrayList<>();
-        requests.add(GroupAdmin.super.committedBy(groups.stream().filter(GroupListing::isShare).toList()));
-        groups.stream().filter(group -> !group.isShare()).collect(Collectors.groupingBy(GroupListing::coordinator))
+        requests.add(GroupAdmin.super.committedBy(
+                groups.stream().filter(GroupListing::isShare).toList()));
+        groups.stream()
+                .filter(group -> !group.isShare())
+                .collect(Collectors.groupingBy(GroupListing::coordinator))
                 .forEach((broker, own) -> {
                     for (int from = 0; from < own.size(); from += GROUPS_PER_FETCH) {
                         List<GroupListing> some = own.subList(from, Math.min(own.size(), from + GROUPS_PER_FETCH));

@@ -1,43 +1,50 @@
 package io.moldau.admin;
 
-import io.moldau.protocol.message.DescribeShareDeliveriesResponse.OldestDelivery;
-import io.moldau.protocol.message.DescribeShareDeliveriesResponse.DeliveredPartition;
-import io.moldau.protocol.message.DescribeShareDeliveriesResponse;
-import io.moldau.protocol.message.DescribeShareDeliveriesRequest;
-import io.moldau.protocol.message.DeleteShareGroupOffsetsResponse;
-import io.moldau.protocol.message.DeleteShareGroupOffsetsRequest.DeleteShareGroupOffsetsRequestTopic;
-import io.moldau.protocol.message.DeleteShareGroupOffsetsRequest;
-import io.moldau.protocol.message.AlterShareGroupOffsetsResponse;
-import io.moldau.protocol.message.AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic;
-import io.moldau.protocol.message.AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition;
-import io.moldau.protocol.message.AlterShareGroupOffsetsRequest;
-import io.moldau.protocol.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup;
-import io.moldau.protocol.message.DescribeShareGroupOffsetsResponse;
-import io.moldau.protocol.message.DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup;
-import io.moldau.protocol.message.DescribeShareGroupOffsetsRequest;
-import io.moldau.protocol.transport.client.CoordinatorClient.Kind;
 import io.moldau.admin.ShareDeliveries.Oldest;
-import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
-import java.util.Collection;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Function;
-import java.util.TreeMap;
+import io.moldau.protocol.message.AlterShareGroupOffsetsRequest;
+import io.moldau.protocol.message.AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition;
+import io.moldau.protocol.message.AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic;
+import io.moldau.protocol.message.AlterShareGroupOffsetsResponse;
+import io.moldau.protocol.message.ApiMessage;
+import io.moldau.protocol.message.DeleteShareGroupOffsetsRequest;
+import io.moldau.protocol.message.DeleteShareGroupOffsetsRequest.DeleteShareGroupOffsetsRequestTopic;
+import io.moldau.protocol.message.DeleteShareGroupOffsetsResponse;
+import io.moldau.protocol.message.DescribeShareDeliveriesRequest;
+import io.moldau.protocol.message.DescribeShareDeliveriesResponse;
+import io.moldau.protocol.message.DescribeShareDeliveriesResponse.DeliveredPartition;
+import io.moldau.protocol.message.DescribeShareDeliveriesResponse.OldestDelivery;
+import io.moldau.protocol.message.DescribeShareGroupOffsetsRequest;
+import io.moldau.protocol.message.DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup;
+import io.moldau.protocol.message.DescribeShareGroupOffsetsResponse;
+import io.moldau.protocol.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup;
+import io.moldau.protocol.transport.client.CoordinatorClient.Kind;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.Set;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** {@link ShareGroupAdmin} over Kafka's protocol, and one API of Moldau's own. */
 record ClusterShareGroups(RequestRouter router) implements ShareGroupAdmin {
     @Override
     public CompletableFuture<Map<TopicPartition, ShareOffset>> offsets(String group) {
-        var request = new DescribeShareGroupOffsetsRequest(List.of(new DescribeShareGroupOffsetsRequestGroup(group, null)));
+        var request =
+                new DescribeShareGroupOffsetsRequest(List.of(new DescribeShareGroupOffsetsRequestGroup(group, null)));
         return sendToCoordinator(
-                group, request, DescribeShareGroupOffsetsResponse.class, answer -> known(answer.groups().get(0)));
+                        group,
+                        request,
+                        DescribeShareGroupOffsetsResponse.class,
+                        answer -> List.of(known(answer.groups().get(0))))
+                // A share group is still listed while its feature is off, and must not fail a report on all groups.
+                .exceptionally(Futures::nothingIfUnsupported)
+                .thenApply(found -> found.isEmpty() ? Map.of() : found.get(0));
     }
 
     private static Map<TopicPartition, ShareOffset> known(DescribeShareGroupOffsetsResponseGroup group) {
@@ -83,7 +90,11 @@ record ClusterShareGroups(RequestRouter router) implements ShareGroupAdmin {
     @Override
     public CompletableFuture<Map<String, ApiException>> deleteOffsets(String group, Collection<String> topics) {
         var request = new DeleteShareGroupOffsetsRequest(
-                group, topics.stream().distinct().map(DeleteShareGroupOffsetsRequestTopic::new).toList());
+                group,
+                topics.stream()
+                        .distinct()
+                        .map(DeleteShareGroupOffsetsRequestTopic::new)
+                        .toList());
         return sendToCoordinator(group, request, DeleteShareGroupOffsetsResponse.class, answer -> {
             ResponseErrors.check(answer.errorCode(), answer.errorMessage());
             Map<String, ApiException> refused = new TreeMap<>();
@@ -102,17 +113,20 @@ record ClusterShareGroups(RequestRouter router) implements ShareGroupAdmin {
     public CompletableFuture<PartialResult<Map<TopicPartition, ShareDeliveries>>> deliveries(
             String group, Set<TopicPartition> partitions) {
         var request = new DescribeShareDeliveriesRequest(group);
-        return new LeaderRouter(router).sendToAnswering(partitions, (leader, led) -> router.sendToBroker(
-                        leader,
-                        request,
-                        request.apiKey().highestVersion(),
-                        DescribeShareDeliveriesResponse.class,
-                        answer -> {
-                            ResponseErrors.check(answer.errorCode(), answer.errorMessage());
-                            return answer.partitions();
-                        })
-                .exceptionally(Futures::nothingIfUnsupported)
-                .thenApply(found -> deliveries(found, led)));
+        return new LeaderRouter(router)
+                .sendToAnswering(
+                        partitions,
+                        (leader, led) -> router.sendToBroker(
+                                        leader,
+                                        request,
+                                        request.apiKey().highestVersion(),
+                                        DescribeShareDeliveriesResponse.class,
+                                        answer -> {
+                                            ResponseErrors.check(answer.errorCode(), answer.errorMessage());
+                                            return answer.partitions();
+                                        })
+                                .exceptionally(Futures::nothingIfUnsupported)
+                                .thenApply(found -> deliveries(found, led)));
     }
 
     private static Map<TopicPartition, ShareDeliveries> deliveries(
@@ -128,7 +142,8 @@ record ClusterShareGroups(RequestRouter router) implements ShareGroupAdmin {
     private static @Nullable Oldest oldest(@Nullable OldestDelivery of) {
         return of == null
                 ? null
-                : new Oldest(of.offset(), of.state(), of.deliveryCount(), of.memberId(), of.forMs(), orNull(of.leftMs()));
+                : new Oldest(
+                        of.offset(), of.state(), of.deliveryCount(), of.memberId(), of.forMs(), orNull(of.leftMs()));
     }
 
     private static @Nullable Long orNull(long number) {
@@ -138,6 +153,7 @@ record ClusterShareGroups(RequestRouter router) implements ShareGroupAdmin {
     private <R extends ApiMessage, T> CompletableFuture<T> sendToCoordinator(
             String group, ApiMessage request, Class<R> type, Function<R, T> read) {
         return router.retry(() -> router.coordinator(Kind.GROUP, group)
-                .thenCompose(broker -> router.sendToBroker(broker, request, request.apiKey().highestVersion(), type, read)));
+                .thenCompose(broker ->
+                        router.sendToBroker(broker, request, request.apiKey().highestVersion(), type, read)));
     }
 }

@@ -1,11 +1,11 @@
 package io.moldau.admin;
 
-import java.util.TreeMap;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**

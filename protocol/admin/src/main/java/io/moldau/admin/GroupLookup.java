@@ -1,20 +1,20 @@
 package io.moldau.admin;
 
-import io.moldau.protocol.api.MemberStatus;
-import io.moldau.protocol.message.ShareGroupDescribeResponse;
-import io.moldau.protocol.message.ShareGroupDescribeRequest;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.moldau.admin.GroupDescription.Epochs;
 import io.moldau.admin.GroupDescription.MemberDescription;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.MemberStatus;
 import io.moldau.protocol.message.ConsumerAssignment;
 import io.moldau.protocol.message.ConsumerGroupDescribeRequest;
 import io.moldau.protocol.message.ConsumerGroupDescribeResponse;
 import io.moldau.protocol.message.DescribeGroupsRequest;
 import io.moldau.protocol.message.DescribeGroupsResponse;
 import io.moldau.protocol.message.DescribedMembers;
+import io.moldau.protocol.message.ShareGroupDescribeRequest;
+import io.moldau.protocol.message.ShareGroupDescribeResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +48,8 @@ record GroupLookup(RequestRouter router, int coordinator, String group) {
 
     /** Either the broker does not list the request, or it refuses it as Kafka 3.9 does. */
     private static CompletableFuture<Optional<GroupDescription>> noneIfUnsupported(Throwable failure) {
-        return Futures.unwrap(failure) instanceof ApiException refused && refused.error() == ErrorCode.UNSUPPORTED_VERSION
+        return Futures.unwrap(failure) instanceof ApiException refused
+                        && refused.error() == ErrorCode.UNSUPPORTED_VERSION
                 ? completedFuture(Optional.empty())
                 : CompletableFuture.failedFuture(failure);
     }
@@ -76,7 +77,12 @@ record GroupLookup(RequestRouter router, int coordinator, String group) {
                         .map(member -> {
                             MemberStatus status = DescribedMembers.status(member, found.assignmentEpoch());
                             return new MemberDescription(
-                                    member.memberId(), null, member.clientId(), member.clientHost(), status.target(), status);
+                                    member.memberId(),
+                                    null,
+                                    member.clientId(),
+                                    member.clientHost(),
+                                    status.target(),
+                                    status);
                         })
                         .toList(),
                 new Epochs(found.groupEpoch(), found.assignmentEpoch())));

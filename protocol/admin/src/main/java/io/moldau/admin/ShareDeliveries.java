@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param lockLimit how many records may be in flight
  * @param oldest the record that holds the start offset back; null if none is in flight
  */
-public record ShareDeliveries(int locks, int lockLimit, @Nullable Oldest oldest) {
+public record ShareDeliveries(
+        int locks, int lockLimit, @Nullable Oldest oldest) {
     /**
      * The first record that a group is not done with.
      *
@@ -22,5 +23,10 @@ public record ShareDeliveries(int locks, int lockLimit, @Nullable Oldest oldest)
      * @param leftMs what is left of its lock or its back-off; null without one
      */
     public record Oldest(
-            long offset, String state, int deliveryCount, @Nullable String memberId, long forMs, @Nullable Long leftMs) {}
+            long offset,
+            String state,
+            int deliveryCount,
+            @Nullable String memberId,
+            long forMs,
+            @Nullable Long leftMs) {}
 }

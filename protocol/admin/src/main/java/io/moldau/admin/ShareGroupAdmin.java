@@ -4,8 +4,8 @@ import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.Collection;
-import java.util.Set;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
  * others. Futures fail as described in {@link Admin}.
  */
 public interface ShareGroupAdmin {
-    /** The start offset and lag in each partition where the group has begun; empty for an unknown group. */
+    /** The start offset and lag in each partition where the group has begun; empty for an unknown group, and while the feature {@code share.version} is off. */
     CompletableFuture<Map<TopicPartition, ShareOffset>> offsets(String group);
 
     /**

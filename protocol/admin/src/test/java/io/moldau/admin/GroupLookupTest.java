@@ -17,11 +17,15 @@ import io.moldau.protocol.message.ConsumerGroupDescribeResponse.DescribedGroup;
 import io.moldau.protocol.message.ConsumerGroupDescribeResponse.Member;
 import io.moldau.protocol.message.ConsumerGroupDescribeResponse.TopicPartitions;
 import io.moldau.protocol.message.DescribeGroupsResponse;
+import io.moldau.protocol.message.DescribeShareGroupOffsetsResponse;
+import io.moldau.protocol.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup;
 import io.moldau.protocol.message.FindCoordinatorResponse;
 import io.moldau.protocol.message.MetadataResponse;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponseBroker;
+import io.moldau.protocol.message.ShareGroupDescribeResponse;
 import io.moldau.protocol.transport.client.ClusterClient;
 import io.moldau.protocol.transport.client.FakeBroker;
+import io.moldau.protocol.wire.Uuid;
 import io.moldau.sim.network.SimTransport;
 import io.moldau.sim.runtime.Timeline;
 import java.util.List;
@@ -30,6 +34,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class GroupLookupTest {
@@ -149,6 +154,49 @@ class GroupLookupTest {
         assertThat(describe().listing().type()).isEqualTo("consumer");
     }
 
+    @Test
+    void aShareGroupIsFoundLast() {
+        answerInTurn(refusal(ErrorCode.GROUP_ID_NOT_FOUND));
+        answerClassic(ErrorCode.NONE, "Dead");
+        var behind = ShareGroupDescribeResponse.Member.builder()
+                .memberId("m")
+                .memberEpoch(1)
+                .assignment(new ShareGroupDescribeResponse.Assignment(
+                        List.of(new ShareGroupDescribeResponse.TopicPartitions(Uuid.ZERO, "orders", List.of(1)))))
+                .build();
+        broker.on(
+                ApiKey.SHARE_GROUP_DESCRIBE,
+                (request, header) -> ShareGroupDescribeResponse.builder()
+                        .groups(List.of(ShareGroupDescribeResponse.DescribedGroup.builder()
+                                .groupState("Stable")
+                                .assignmentEpoch(TARGET_EPOCH)
+                                .members(List.of(behind))
+                                .build()))
+                        .build());
+
+        GroupDescription group = describe();
+
+        assertThat(group.listing()).isEqualTo(new GroupListing("shop", "Stable", "share", "share", 1));
+        assertThat(group.members().get(0).assignment()).containsExactly(new TopicPartition("orders", 1));
+        assertThat(group.heldUpBy()).isEmpty();
+    }
+
+    @Test
+    void aShareGroupHasNoOffsetsWhileItsFeatureIsOff() {
+        broker.on(
+                ApiKey.DESCRIBE_SHARE_GROUP_OFFSETS,
+                (request, header) -> DescribeShareGroupOffsetsResponse.builder()
+                        .groups(List.of(DescribeShareGroupOffsetsResponseGroup.builder()
+                                .errorCode(ErrorCode.UNSUPPORTED_VERSION.code())
+                                .build()))
+                        .build());
+
+        var offsets =
+                ask(groups -> groups.committedBy(List.of(new GroupListing("shop", "Empty", "share", "share", 1))));
+
+        assertThat(offsets).isEqualTo(Map.of("shop", Map.of()));
+    }
+
     private static DescribedGroup refusal(ErrorCode error) {
         return DescribedGroup.builder()
                 .errorCode(error.code())
@@ -205,6 +253,10 @@ class GroupLookupTest {
     }
 
     private GroupDescription describe() {
+        return ask(groups -> groups.describe("shop"));
+    }
+
+    private <T> T ask(Function<GroupAdmin, CompletableFuture<T>> question) {
         broker.on(
                         ApiKey.METADATA,
                         (request, header) -> MetadataResponse.builder()
@@ -217,8 +269,8 @@ class GroupLookupTest {
         ClientConfig config = ClientConfig.of(Map.of("bootstrap.servers", "localhost:" + broker.port()));
         ClusterClient client =
                 new ClusterClient(config, false, transport, timeline.loop("client"), timeline.clock(), new Random(1));
-        CompletableFuture<GroupDescription> answer =
-                new ClusterGroups(new RequestRouter(client, timeline.clock(), config)).describe("shop");
+        CompletableFuture<T> answer =
+                question.apply(new ClusterGroups(new RequestRouter(client, timeline.clock(), config)));
         timeline.advanceUntil(answer::isDone, 1_000);
         return answer.join();
     }

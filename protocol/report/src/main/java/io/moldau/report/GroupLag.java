@@ -3,7 +3,6 @@ package io.moldau.report;
 import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
 import io.moldau.admin.GroupListing;
-
 import io.moldau.admin.PartialResult;
 import io.moldau.protocol.api.TopicPartition;
 import java.time.Instant;
@@ -47,7 +46,9 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions, boolea
                         inTopic.computeIfAbsent(group, any -> new TreeMap<>()).put(partition, offset);
                     }
                 }));
-        return of(admin, groups.map(all -> all.stream()
+        return of(
+                admin,
+                groups.map(all -> all.stream()
                         .filter(each -> inTopic.containsKey(each.group()))
                         .toList()),
                 inTopic,
@@ -55,15 +56,16 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions, boolea
     }
 
     private static PartialResult<List<GroupLag>> of(
-            Admin admin, PartialResult<List<GroupListing>> groups,
+            Admin admin,
+            PartialResult<List<GroupListing>> groups,
             Map<String, Map<TopicPartition, Long>> byGroup,
             Instant now) {
         Set<TopicPartition> partitions = new TreeSet<>();
         byGroup.values().forEach(offsets -> partitions.addAll(offsets.keySet()));
         // One lookup for all groups: a leader that hangs causes only one wait.
         return groups.with(LogRange.of(admin.logs(), partitions), (listings, range) -> {
-            List<List<PartitionLag>> lags =
-                    forEach(listings, group -> lags(admin, group, byGroup.getOrDefault(group.group(), Map.of()), range, now));
+            List<List<PartitionLag>> lags = forEach(
+                    listings, group -> lags(admin, group, byGroup.getOrDefault(group.group(), Map.of()), range, now));
             List<GroupLag> joined = new ArrayList<>(listings.size());
             for (int i = 0; i < listings.size(); i++) {
                 GroupListing group = listings.get(i);
@@ -76,8 +78,11 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions, boolea
     private static CompletableFuture<List<PartitionLag>> lags(
             Admin admin, GroupListing group, Map<TopicPartition, Long> offsets, LogRange range, Instant now) {
         return group.isShare() && !offsets.isEmpty()
-                ? admin.groups().shares().offsets(group.group())
-                        .thenCompose(shares -> PartitionLag.ofShares(admin.logs(), range, offsets.keySet(), shares, now))
+                ? admin.groups()
+                        .shares()
+                        .offsets(group.group())
+                        .thenCompose(
+                                shares -> PartitionLag.ofShares(admin.logs(), range, offsets.keySet(), shares, now))
                 : PartitionLag.of(admin.logs(), range, offsets.keySet(), offsets, now);
     }
 

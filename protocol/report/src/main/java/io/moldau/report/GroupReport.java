@@ -1,7 +1,5 @@
 package io.moldau.report;
 
-import java.util.Iterator;
-import io.moldau.admin.ShareOffset;
 import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
 import io.moldau.admin.GroupDescription;
@@ -9,11 +7,13 @@ import io.moldau.admin.GroupDescription.Epochs;
 import io.moldau.admin.GroupDescription.MemberDescription;
 import io.moldau.admin.GroupListing;
 import io.moldau.admin.PartialResult;
+import io.moldau.admin.ShareOffset;
 import io.moldau.protocol.api.MemberStatus;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.relations.MemberRow;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,12 +29,17 @@ import org.jspecify.annotations.Nullable;
  * @param queue null unless it is a share group
  */
 public record GroupReport(
-        GroupDescription group, PartialResult<List<PartitionLag>> lags, Map<TopicPartition, MemberDescription> owners, @Nullable QueueReport queue) {
+        GroupDescription group,
+        PartialResult<List<PartitionLag>> lags,
+        Map<TopicPartition, MemberDescription> owners,
+        @Nullable QueueReport queue) {
     /** The report on a group that is no share group. */
-    public GroupReport(GroupDescription group, PartialResult<List<PartitionLag>> lags, Map<TopicPartition, MemberDescription> owners) {
+    public GroupReport(
+            GroupDescription group,
+            PartialResult<List<PartitionLag>> lags,
+            Map<TopicPartition, MemberDescription> owners) {
         this(group, lags, owners, null);
     }
-
 
     /** Asks for the lag of a group, as of {@code now}. */
     public static GroupReport of(Admin admin, GroupDescription group, Instant now) {
@@ -50,7 +55,8 @@ public record GroupReport(
 
     private static GroupReport ofShareGroup(Admin admin, GroupDescription group, Instant now) {
         String name = group.listing().group();
-        Map<TopicPartition, ShareOffset> offsets = Futures.await(admin.groups().shares().offsets(name));
+        Map<TopicPartition, ShareOffset> offsets =
+                Futures.await(admin.groups().shares().offsets(name));
         Set<TopicPartition> all = new TreeSet<>(offsets.keySet());
         group.members().forEach(member -> all.addAll(member.assignment()));
         var asked = admin.groups().shares().deliveries(name, all);
@@ -58,7 +64,10 @@ public record GroupReport(
                 .map(range -> Futures.await(PartitionLag.ofShares(admin.logs(), range, all, offsets, now)));
         var deliveries = Futures.await(asked);
         return new GroupReport(
-                group, lags.with(deliveries, (found, any) -> found), Map.of(), new QueueReport(group, deliveries.found()));
+                group,
+                lags.with(deliveries, (found, any) -> found),
+                Map.of(),
+                new QueueReport(group, deliveries.found()));
     }
 
     /** Asks for the lag of a consumer group in records alone, which needs no permission to read them. */
@@ -145,7 +154,8 @@ public record GroupReport(
                         each.clientId(),
                         each.host(),
                         each.assignment(),
-                        each.status(), group.listing().isShare()))
+                        each.status(),
+                        group.listing().isShare()))
                 .toList();
     }
 
@@ -158,7 +168,8 @@ public record GroupReport(
         Listing partitions = new Listing("topic", "partition", "start_offset", "end", "lag", "lag_seconds", "locks");
         for (PartitionLag lag : lags.found()) {
             TopicPartition id = lag.partition();
-            partitions.row(id.topic(), id.partition(), lag.committed(), lag.end(), lag.lag(), lag.lagSeconds(), of.locks(id));
+            partitions.row(
+                    id.topic(), id.partition(), lag.committed(), lag.end(), lag.lag(), lag.lagSeconds(), of.locks(id));
         }
         return partitions;
     }
@@ -201,7 +212,8 @@ public record GroupReport(
         // Programs find the fields of other groups in a share group as well.
         List<Map<String, @Nullable Object>> partitions = committedPartitions().maps();
         if (queue != null) {
-            Iterator<Map<String, @Nullable Object>> shared = sharedPartitions(queue).maps().iterator();
+            Iterator<Map<String, @Nullable Object>> shared =
+                    sharedPartitions(queue).maps().iterator();
             partitions.forEach(each -> each.putAll(shared.next()));
         }
         document.put("partitions", partitions);

@@ -1,9 +1,9 @@
 package io.moldau.report;
 
-import io.moldau.admin.ShareOffset;
 import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
 import io.moldau.admin.LogAdmin;
+import io.moldau.admin.ShareOffset;
 import io.moldau.protocol.api.TopicPartition;
 import java.time.Instant;
 import java.util.Collection;
@@ -68,7 +68,9 @@ public record PartitionLag(
         Map<TopicPartition, Long> starts = new HashMap<>();
         offsets.forEach((partition, offset) -> starts.put(partition, offset.startOffset()));
         return of(logs, range, partitions, starts, now)
-                .thenApply(lags -> lags.stream().map(lag -> lag.as(offsets.get(lag.partition()))).toList());
+                .thenApply(lags -> lags.stream()
+                        .map(lag -> lag.as(offsets.get(lag.partition())))
+                        .toList());
     }
 
     /** Only the coordinator knows how many records after the start offset are done. */

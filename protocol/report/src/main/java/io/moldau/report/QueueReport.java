@@ -1,17 +1,17 @@
 package io.moldau.report;
 
-import io.moldau.admin.ShareDeliveries.Oldest;
-import io.moldau.admin.ShareDeliveries;
-import io.moldau.admin.GroupDescription.MemberDescription;
 import io.moldau.admin.GroupDescription;
+import io.moldau.admin.GroupDescription.MemberDescription;
+import io.moldau.admin.ShareDeliveries;
+import io.moldau.admin.ShareDeliveries.Oldest;
 import io.moldau.protocol.api.TopicPartition;
-import org.jspecify.annotations.Nullable;
-import java.util.Locale;
-import java.util.Comparator;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the leaders of partitions are delivering to a share group, and the records that hold its start offsets back.
@@ -19,10 +19,14 @@ import java.util.Map;
  * @param partitions those from which a member fetches, in order
  */
 public record QueueReport(GroupDescription group, Map<TopicPartition, ShareDeliveries> partitions) {
-    private record Waiting(TopicPartition partition, Oldest oldest, @Nullable MemberDescription holder) {}
+    private record Waiting(
+            TopicPartition partition,
+            Oldest oldest,
+            @Nullable MemberDescription holder) {}
 
     /** How many records of a partition the members hold; null if its leader does not say. */
-    @Nullable Integer locks(TopicPartition partition) {
+    @Nullable
+    Integer locks(TopicPartition partition) {
         ShareDeliveries found = partitions.get(partition);
         return found == null ? null : Integer.valueOf(found.locks());
     }
@@ -30,7 +34,17 @@ public record QueueReport(GroupDescription group, Map<TopicPartition, ShareDeliv
     /** One row for each partition with records in flight, on the first of them; the longest wait comes first. */
     public Listing oldest() {
         Listing listing = new Listing(
-                "topic", "partition", "offset", "state", "deliveries", "member", "client", "host", "for_ms", "left_ms", "explanation");
+                "topic",
+                "partition",
+                "offset",
+                "state",
+                "deliveries",
+                "member",
+                "client",
+                "host",
+                "for_ms",
+                "left_ms",
+                "explanation");
         for (Waiting each : waiting()) {
             Oldest oldest = each.oldest();
             MemberDescription holder = each.holder();
@@ -73,9 +87,11 @@ public record QueueReport(GroupDescription group, Map<TopicPartition, ShareDeliv
         Oldest oldest = waiting.oldest();
         Long leftMs = oldest.leftMs();
         String reason = switch (oldest.state()) {
-            case "acquired" -> holder(waiting) + " has held it for " + seconds(oldest.forMs())
-                    + (leftMs == null ? "" : ", and the lock ends in " + seconds(leftMs));
-            case "available" -> leftMs == null ? "it waits for a member to fetch it" : "its back-off ends in " + seconds(leftMs);
+            case "acquired" ->
+                holder(waiting) + " has held it for " + seconds(oldest.forMs())
+                        + (leftMs == null ? "" : ", and the lock ends in " + seconds(leftMs));
+            case "available" ->
+                leftMs == null ? "it waits for a member to fetch it" : "its back-off ends in " + seconds(leftMs);
             case "archiving" -> "it has waited for " + seconds(oldest.forMs()) + " for its dead letter to be written";
             default -> "it is " + oldest.state() + ", which the coordinator has yet to store";
         };
@@ -88,7 +104,9 @@ public record QueueReport(GroupDescription group, Map<TopicPartition, ShareDeliv
     private static String holder(Waiting waiting) {
         MemberDescription holder = waiting.holder();
         return "member " + waiting.oldest().memberId()
-                + (holder == null ? " (not in the group)" : " (client " + holder.clientId() + " at " + holder.host() + ")");
+                + (holder == null
+                        ? " (not in the group)"
+                        : " (client " + holder.clientId() + " at " + holder.host() + ")");
     }
 
     private static String seconds(long ms) {

@@ -64,7 +64,8 @@ public final class DescribedMembers {
                 member.subscribedTopicNames().stream().sorted().toList(),
                 null,
                 member.assignment().topicPartitions().stream()
-                        .flatMap(topic -> topic.partitions().stream().map(number -> new TopicPartition(topic.topicName(), number)))
+                        .flatMap(topic -> topic.partitions().stream()
+                                .map(number -> new TopicPartition(topic.topicName(), number)))
                         .sorted()
                         .toList(),
                 List.of(),

@@ -30,7 +30,9 @@ public record GroupRow(
             .text(
                     "type",
                     "classic, consumer for the protocol of KIP-848, or share",
-                    row -> row.targetEpoch == null ? "classic" : row.protocolType.equals("share") ? "share" : "consumer")
+                    row -> row.targetEpoch == null
+                            ? "classic"
+                            : row.protocolType.equals("share") ? "share" : "consumer")
             .integer(
                     "target_epoch",
                     "The epoch for which the targets are computed; null in a classic group",

@@ -46,8 +46,14 @@ public record MemberRow(
                     ofStatus(status -> status.unreleased().size()));
 
     /** A member of a group that is no share group. */
-    public MemberRow(String group, String memberId, @Nullable String instanceId, String clientId, String host,
-            List<TopicPartition> assignment, @Nullable MemberStatus status) {
+    public MemberRow(
+            String group,
+            String memberId,
+            @Nullable String instanceId,
+            String clientId,
+            String host,
+            List<TopicPartition> assignment,
+            @Nullable MemberStatus status) {
         this(group, memberId, instanceId, clientId, host, assignment, status, false);
     }
 

@@ -1,7 +1,5 @@
 package io.moldau.cli.coordinator;
 
-import io.moldau.broker.coordinator.group.record.ShareStateRecord;
-import io.moldau.broker.coordinator.group.record.ShareGroupRecord;
 import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
 import io.moldau.broker.coordinator.group.record.CommittedOffset;
 import io.moldau.broker.coordinator.group.record.ConsumerGroupRecord;
@@ -11,6 +9,8 @@ import io.moldau.broker.coordinator.group.record.GroupRecord.GroupTombstone;
 import io.moldau.broker.coordinator.group.record.GroupRecord.OffsetCommitted;
 import io.moldau.broker.coordinator.group.record.GroupRecord.OffsetTombstone;
 import io.moldau.broker.coordinator.group.record.GroupRecordFormat;
+import io.moldau.broker.coordinator.group.record.ShareGroupRecord;
+import io.moldau.broker.coordinator.group.record.ShareStateRecord;
 import io.moldau.broker.coordinator.group.record.StoredGroup;
 import io.moldau.broker.coordinator.group.record.StoredMember;
 import io.moldau.broker.coordinator.txn.TransactionCoordinatorKind;

@@ -1,14 +1,14 @@
 package io.moldau.cli.coordinator;
 
+import io.moldau.broker.coordinator.group.record.GroupRecord;
+import io.moldau.broker.coordinator.group.record.ShareGroupRecord;
+import io.moldau.broker.coordinator.group.record.ShareStateRecord;
+import io.moldau.broker.share.state.ShareState;
 import io.moldau.protocol.message.ShareMemberValue;
 import java.util.Locale;
-import java.util.stream.Collectors;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import io.moldau.broker.share.state.ShareState;
-import io.moldau.broker.coordinator.group.record.GroupRecord;
-import io.moldau.broker.coordinator.group.record.ShareStateRecord;
-import io.moldau.broker.coordinator.group.record.ShareGroupRecord;
 
 /** The readable form of the records of share groups. They name topics by id. */
 final class ReadableShareRecords {
@@ -30,10 +30,12 @@ final class ReadableShareRecords {
                 record,
                 "state/" + record.key().topicId() + ":" + record.key().partition(),
                 record.stored(),
-                stored -> "topic=" + stored.topic() + " leader-epoch=" + stored.leaderEpoch() + " " + state(stored.state()));
+                stored -> "topic=" + stored.topic() + " leader-epoch=" + stored.leaderEpoch() + " "
+                        + state(stored.state()));
     }
 
-    private static <V> ReadableRecord named(GroupRecord record, String name, @Nullable V value, Function<V, String> content) {
+    private static <V> ReadableRecord named(
+            GroupRecord record, String name, @Nullable V value, Function<V, String> content) {
         return new ReadableRecord(
                 record.group(),
                 "share/" + record.group() + "/" + name,
@@ -41,10 +43,14 @@ final class ReadableShareRecords {
     }
 
     private static String member(ShareMemberValue member) {
-        return "epoch=" + member.epoch() + " client=" + member.clientId() + " topics=" + String.join(",", member.topics())
+        return "epoch=" + member.epoch() + " client=" + member.clientId() + " topics="
+                + String.join(",", member.topics())
                 + " partitions="
                 + member.assigned().stream()
-                        .map(topic -> topic.topicId() + ":" + topic.partitions().stream().map(String::valueOf).collect(Collectors.joining(",")))
+                        .map(topic -> topic.topicId() + ":"
+                                + topic.partitions().stream()
+                                        .map(String::valueOf)
+                                        .collect(Collectors.joining(",")))
                         .collect(Collectors.joining(";"));
     }
 

@@ -1,35 +1,41 @@
 package io.moldau.cli.group;
 
-import io.moldau.cli.common.Failure;
-import java.util.Collection;
-import io.moldau.protocol.api.TopicPartition;
-import java.util.stream.Collectors;
-import java.util.TreeMap;
-import java.util.Map;
-import io.moldau.admin.GroupDescription;
-import io.moldau.admin.GroupAdmin;
 import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
+import io.moldau.admin.GroupAdmin;
+import io.moldau.admin.GroupDescription;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
+import io.moldau.cli.common.Failure;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.GroupFinder;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code moldau group delete}. */
-@Command(description = {"Deletes groups without members, and their committed offsets.",
-"With --topic the groups stay, and lose their offsets in these topics. A consumer group may then have members that read other topics."})
+@Command(
+        description = {
+            "Deletes groups without members, and their committed offsets.",
+            "With --topic the groups stay, and lose their offsets in these topics. A consumer group may then have members that read other topics."
+        })
 public final class GroupDelete extends AdminCommand {
 
     @Parameters(paramLabel = "<group>", arity = "1..*", description = "Names of the groups")
     private List<String> names = List.of();
 
-    @Option(names = {"-t", "--topic"}, paramLabel = "<topic>", description = "Delete only the offsets in this topic; may be repeated")
+    @Option(
+            names = {"-t", "--topic"},
+            paramLabel = "<topic>",
+            description = "Delete only the offsets in this topic; may be repeated")
     private List<String> topics = List.of();
 
     @Option(names = "--if-exists", description = "Succeed if a group does not exist")
@@ -78,15 +84,18 @@ public final class GroupDelete extends AdminCommand {
                 .collect(Collectors.groupingBy(TopicPartition::topic, TreeMap::new, Collectors.toList()));
         for (String topic : topics) {
             if (!known.containsKey(topic)) {
-                throw new Failure("group " + name + " has no offsets in " + topic + "; moldau group describe shows its topics");
+                throw new Failure(
+                        "group " + name + " has no offsets in " + topic + "; moldau group describe shows its topics");
             }
         }
         known.forEach((topic, partitions) -> {
             Collection<ApiException> refusals = group.listing().isShare()
-                    ? Futures.await(groups.shares().deleteOffsets(name, List.of(topic))).values()
+                    ? Futures.await(groups.shares().deleteOffsets(name, List.of(topic)))
+                            .values()
                     : Futures.await(groups.deleteOffsets(name, partitions)).values();
             if (!refusals.isEmpty()) {
-                throw new Failure("group " + name + " keeps its offsets in " + topic + ": " + refusals.iterator().next().getMessage());
+                throw new Failure("group " + name + " keeps its offsets in " + topic + ": "
+                        + refusals.iterator().next().getMessage());
             }
             console.out().println("Deleted the offsets of group " + name + " in " + topic + ".");
         });

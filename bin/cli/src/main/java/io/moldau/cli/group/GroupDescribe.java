@@ -1,6 +1,5 @@
 package io.moldau.cli.group;
 
-import io.moldau.report.QueueReport;
 import io.moldau.admin.Admin;
 import io.moldau.admin.GroupDescription;
 import io.moldau.admin.GroupDescription.Epochs;
@@ -15,6 +14,7 @@ import io.moldau.report.Format;
 import io.moldau.report.GroupFinder;
 import io.moldau.report.GroupReport;
 import io.moldau.report.Json;
+import io.moldau.report.QueueReport;
 import io.moldau.report.Untrusted;
 import java.io.PrintStream;
 import java.time.InstantSource;
@@ -84,7 +84,10 @@ public final class GroupDescribe extends AdminCommand {
         }
         report.partitions().print(Format.TEXT, out);
         if (!report.hasCommitted()) {
-            out.println(queue == null ? "The group has not committed any offset." : "The group has not begun in any partition.");
+            out.println(
+                    queue == null
+                            ? "The group has not committed any offset."
+                            : "The group has not begun in any partition.");
         }
         if (queue != null) {
             printOldest(queue.explanations(), out);
@@ -107,8 +110,8 @@ public final class GroupDescribe extends AdminCommand {
         if (epochs == null) {
             return name.isEmpty() ? "" : "protocol " + name + ", ";
         }
-        return "type " + group.listing().type() + ", " + (name.isEmpty() ? "" : "assignor " + name + ", ") + "epoch " + epochs.group()
-                + ", target epoch " + epochs.target() + ", ";
+        return "type " + group.listing().type() + ", " + (name.isEmpty() ? "" : "assignor " + name + ", ") + "epoch "
+                + epochs.group() + ", target epoch " + epochs.target() + ", ";
     }
 
     private static void printHolders(List<MemberDescription> holders, PrintStream out) {

@@ -38,7 +38,10 @@ public final class GroupList extends AdminCommand {
             description = "Only groups in these states; may be repeated")
     private List<String> states = List.of();
 
-    @Option(names = "--type", paramLabel = "<type>", description = "Only groups of this type: classic, consumer or share")
+    @Option(
+            names = "--type",
+            paramLabel = "<type>",
+            description = "Only groups of this type: classic, consumer or share")
     private @Nullable String type;
 
     @Mixin

@@ -70,7 +70,9 @@ public final class GroupReset extends AdminCommand {
     @Override
     protected void run(Admin admin, Console console) {
         ResetTarget target = target();
-        OffsetReset reset = share ? OffsetReset.planShare(admin, name, topics, target) : OffsetReset.plan(admin, name, topics, target);
+        OffsetReset reset = share
+                ? OffsetReset.planShare(admin, name, topics, target)
+                : OffsetReset.plan(admin, name, topics, target);
         reset.warnings().forEach(console.err()::println);
         reset.consequences().forEach(console.err()::println);
         if (execute) {

@@ -128,7 +128,9 @@ public final class KafkaConsumerGroups extends KafkaCommand {
             throw new Failure("choose either --group or --all-groups");
         }
         List<String> chosen = allGroups
-                ? Futures.await(admin.groups().list()).all().stream().filter(group -> !group.isShare()).map(GroupListing::group)
+                ? Futures.await(admin.groups().list()).all().stream()
+                        .filter(group -> !group.isShare())
+                        .map(GroupListing::group)
                         .toList()
                 : groups;
         if (action.delete) {

@@ -20,7 +20,8 @@ import picocli.CommandLine.Option;
 public final class KafkaGroups extends KafkaCommand {
 
     /** Only Kafka 4 has groups of the last. */
-    private static final List<String> TYPES = List.of(GroupListing.CLASSIC, GroupListing.CONSUMER, GroupListing.SHARE, "streams");
+    private static final List<String> TYPES =
+            List.of(GroupListing.CLASSIC, GroupListing.CONSUMER, GroupListing.SHARE, "streams");
 
     @SuppressWarnings("UnusedVariable") // the only action
     @Option(names = "--list", required = true, description = "Print the name, type and protocol of each group")

@@ -1,8 +1,8 @@
 package io.moldau.cli.kafka;
 
-import io.moldau.admin.GroupListing;
 import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
+import io.moldau.admin.GroupListing;
 import io.moldau.admin.UnreachableException;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;

@@ -109,7 +109,8 @@ record ClusterRestore(Admin admin, ClusterDescription here, RemoteAdmin.Options 
             results.note("The bucket has only the tiered topics of cluster " + source + ".");
         }
         results.note("Not in the bucket: records after the last upload, records of topics that are not tiered and the"
-                + " offsets committed there, users and their passwords, delegation tokens, rules, what share groups have consumed, and the settings of" + " brokers and groups.");
+                + " offsets committed there, users and their passwords, delegation tokens, rules, what share groups have consumed, and the settings of"
+                + " brokers and groups.");
         others.stream()
                 .filter(other -> !other.equals(source))
                 .forEach(other -> results.note("The bucket also describes cluster " + other

@@ -1,11 +1,11 @@
 package io.moldau.cli.top;
 
-import io.moldau.admin.ShareOffset;
 import io.moldau.admin.Admin;
 import io.moldau.admin.ClusterDescription;
 import io.moldau.admin.Futures;
 import io.moldau.admin.GroupListing;
 import io.moldau.admin.PartialResult;
+import io.moldau.admin.ShareOffset;
 import io.moldau.protocol.api.TopicPartition;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -42,11 +42,12 @@ record Sample(
                 admin.logs().ends(partitions);
         PartialResult<List<GroupListing>> groups = Futures.await(admin.groups().list());
         Map<String, CompletableFuture<Map<TopicPartition, Long>>> requests = new TreeMap<>();
-        groups.found().forEach(group -> requests.put(
-                group.group(),
-                group.isShare()
-                        ? admin.groups().shares().offsets(group.group()).thenCombine(ends, Sample::positions)
-                        : admin.groups().committed(group.group())));
+        groups.found()
+                .forEach(group -> requests.put(
+                        group.group(),
+                        group.isShare()
+                                ? admin.groups().shares().offsets(group.group()).thenCombine(ends, Sample::positions)
+                                : admin.groups().committed(group.group())));
         Map<String, Map<TopicPartition, Long>> committed = new TreeMap<>();
         requests.forEach((group, request) -> committed.put(group, Futures.await(request)));
         PartialResult<Map<TopicPartition, Long>> known = Futures.await(ends);

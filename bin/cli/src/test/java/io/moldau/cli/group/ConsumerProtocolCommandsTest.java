@@ -73,7 +73,8 @@ class ConsumerProtocolCommandsTest {
     void unknownTypesAreRefused() {
         assertThat(run(GroupList::new, "--type", "new")).isEqualTo(1);
 
-        assertThat(console.err()).isEqualTo("moldau: 'new' is not a group type; the types are: classic, consumer, share\n");
+        assertThat(console.err())
+                .isEqualTo("moldau: 'new' is not a group type; the types are: classic, consumer, share\n");
     }
 
     @Test

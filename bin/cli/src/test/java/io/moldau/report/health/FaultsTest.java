@@ -388,7 +388,11 @@ class FaultsTest {
     @Test
     void theOffsetsOfAShareGroupDoNotExpire() {
         DescribedCluster cluster = new DescribedCluster();
-        cluster.idleGroups.add(new IdleGroup("workers", idle(new TopicPartition("orders", 0), 7 * 86_400, true).lags(), true, true));
+        cluster.idleGroups.add(new IdleGroup(
+                "workers",
+                idle(new TopicPartition("orders", 0), 7 * 86_400, true).lags(),
+                true,
+                true));
 
         assertThat(Check.examine(cluster.facts(), List.of(GroupCheck.ABANDONED_GROUP, GroupCheck.OFFSETS_EXPIRE)))
                 .singleElement()

@@ -1,21 +1,21 @@
 package io.moldau.broker.api.share;
 
-import io.moldau.protocol.message.DescribeShareDeliveriesResponse.OldestDelivery;
-import io.moldau.protocol.message.DescribeShareDeliveriesResponse.DeliveredPartition;
-import io.moldau.protocol.message.DescribeShareDeliveriesResponse;
-import io.moldau.protocol.message.DescribeShareDeliveriesRequest;
-import io.moldau.broker.security.acl.Permission;
-import io.moldau.broker.security.acl.Access;
-import io.moldau.broker.network.Request;
 import io.moldau.broker.api.ApiHandler;
-import io.moldau.protocol.message.ApiMessage;
+import io.moldau.broker.network.Request;
+import io.moldau.broker.security.acl.Access;
+import io.moldau.broker.security.acl.Permission;
+import io.moldau.broker.share.ShareShard;
+import io.moldau.broker.share.ShareStatus;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
+import io.moldau.protocol.message.ApiMessage;
+import io.moldau.protocol.message.DescribeShareDeliveriesRequest;
+import io.moldau.protocol.message.DescribeShareDeliveriesResponse;
+import io.moldau.protocol.message.DescribeShareDeliveriesResponse.DeliveredPartition;
+import io.moldau.protocol.message.DescribeShareDeliveriesResponse.OldestDelivery;
 import io.moldau.protocol.runtime.Clock;
-import io.moldau.broker.share.ShareStatus;
-import io.moldau.broker.share.ShareShard;
-import java.util.Locale;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Says what this broker is delivering to a share group, and which record holds each partition up. An API of Moldau's own,
@@ -42,7 +42,8 @@ public record DescribeShareDeliveriesHandler(List<ShareShard> shards, Clock cloc
                 request.loop(),
                 all -> request.respondWith(decided -> DescribeShareDeliveriesResponse.builder()
                         .partitions(all.stream()
-                                .filter(status -> decided.allowsQuietly(Permission.DESCRIBE_TOPIC, status.id().topic()))
+                                .filter(status -> decided.allowsQuietly(
+                                        Permission.DESCRIBE_TOPIC, status.id().topic()))
                                 .map(this::described)
                                 .toList())
                         .build()));

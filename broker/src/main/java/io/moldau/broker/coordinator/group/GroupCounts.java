@@ -12,7 +12,11 @@ import java.util.Map;
  * @param shareByState likewise the share groups
  * @param offsets committed offsets of all groups
  */
-public record GroupCounts(Map<String, Integer> byState, Map<String, Integer> consumerByState, Map<String, Integer> shareByState, int offsets) {
+public record GroupCounts(
+        Map<String, Integer> byState,
+        Map<String, Integer> consumerByState,
+        Map<String, Integer> shareByState,
+        int offsets) {
 
     /** Counts of classic groups alone. */
     public GroupCounts(Map<String, Integer> byState, int offsets) {

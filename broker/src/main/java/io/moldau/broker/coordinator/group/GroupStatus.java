@@ -1,8 +1,8 @@
 package io.moldau.broker.coordinator.group;
 
-import io.moldau.protocol.message.ShareGroupDescribeResponse;
 import io.moldau.protocol.message.ConsumerGroupDescribeResponse;
 import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
+import io.moldau.protocol.message.ShareGroupDescribeResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,4 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param share null unless it is a share group
  */
 public record GroupStatus(
-        DescribedGroup description, int generation, ConsumerGroupDescribeResponse.@Nullable DescribedGroup consumer, ShareGroupDescribeResponse.@Nullable DescribedGroup share) {}
+        DescribedGroup description,
+        int generation,
+        ConsumerGroupDescribeResponse.@Nullable DescribedGroup consumer,
+        ShareGroupDescribeResponse.@Nullable DescribedGroup share) {}

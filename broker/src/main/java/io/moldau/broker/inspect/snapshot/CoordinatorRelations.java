@@ -1,11 +1,5 @@
 package io.moldau.broker.inspect.snapshot;
 
-import io.moldau.broker.coordinator.group.share.ShareGroups;
-import io.moldau.protocol.api.MemberStatus;
-import io.moldau.broker.share.state.ShareState;
-import io.moldau.broker.coordinator.group.record.StoredShareState;
-import io.moldau.broker.share.state.SharePartitionKey;
-import java.util.Map;
 import static java.util.Objects.requireNonNull;
 
 import io.moldau.broker.coordinator.ActiveCoordinator;
@@ -14,13 +8,18 @@ import io.moldau.broker.coordinator.group.AwaitedMember;
 import io.moldau.broker.coordinator.group.GroupOffset;
 import io.moldau.broker.coordinator.group.GroupShard;
 import io.moldau.broker.coordinator.group.GroupStatus;
+import io.moldau.broker.coordinator.group.record.StoredShareState;
+import io.moldau.broker.coordinator.group.share.ShareGroups;
 import io.moldau.broker.coordinator.txn.TransactionCoordinator;
 import io.moldau.broker.coordinator.txn.TransactionCoordinator.Listed;
 import io.moldau.broker.inspect.relations.Source;
 import io.moldau.broker.inspect.relations.Source.Scope;
 import io.moldau.broker.metadata.FinalizedFeatures;
+import io.moldau.broker.share.state.SharePartitionKey;
+import io.moldau.broker.share.state.ShareState;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.MemberStatus;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ConsumerAssignment;
 import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
@@ -30,6 +29,7 @@ import io.moldau.protocol.relations.MemberRow;
 import io.moldau.protocol.relations.View;
 import io.moldau.protocol.runtime.Loop;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -98,7 +98,15 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
         var consumer = status.consumer();
         var share = status.share();
         if (share != null) {
-            return new GroupRow(share.groupId(), brokerId, share.groupState(), ShareGroups.TYPE, share.assignorName(), share.groupEpoch(), share.members().size(), share.assignmentEpoch());
+            return new GroupRow(
+                    share.groupId(),
+                    brokerId,
+                    share.groupState(),
+                    ShareGroups.TYPE,
+                    share.assignorName(),
+                    share.groupEpoch(),
+                    share.members().size(),
+                    share.assignmentEpoch());
         }
         return new GroupRow(
                 group.groupId(),
@@ -129,7 +137,15 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
         if (share != null) {
             return share.members().stream().map(member -> {
                 MemberStatus known = DescribedMembers.status(member, share.assignmentEpoch());
-                return new MemberRow(share.groupId(), member.memberId(), null, member.clientId(), member.clientHost(), known.target(), known, true);
+                return new MemberRow(
+                        share.groupId(),
+                        member.memberId(),
+                        null,
+                        member.clientId(),
+                        member.clientHost(),
+                        known.target(),
+                        known,
+                        true);
             });
         }
         boolean isOfConsumers = group.protocolType().equals(ConsumerAssignment.PROTOCOL_TYPE);
@@ -189,7 +205,8 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
     }
 
     private static Stream<SubscriptionRow> subscriptionsOf(GroupStatus status) {
-        return status.consumer() == null && status.share() == null ? Stream.empty()
+        return status.consumer() == null && status.share() == null
+                ? Stream.empty()
                 : membersOf(status)
                         .flatMap(member -> requireNonNull(member.status()).topics().stream()
                                 .map(topic -> new SubscriptionRow(member, topic)));
@@ -198,7 +215,8 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
     /** Not a column of the members, because rows are hidden by their topic from those who may not describe it. */
     private static View<SubscriptionRow> subscriptions() {
         return View.<SubscriptionRow>named(
-                        "subscriptions", "A topic that a member of a group of the type consumer or share subscribes to by name")
+                        "subscriptions",
+                        "A topic that a member of a group of the type consumer or share subscribes to by name")
                 .text("group_id", "The name of the group", row -> row.member().group())
                 .text("member_id", "The id of the member", row -> row.member().memberId())
                 .text("topic", "The name of the topic, which need not exist", SubscriptionRow::topic);
@@ -231,7 +249,8 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
     }
 
     private static View<AssignmentRow> shareAssignments() {
-        return View.<AssignmentRow>named("share_assignments", "A partition from which a member of a share group may fetch")
+        return View.<AssignmentRow>named(
+                        "share_assignments", "A partition from which a member of a share group may fetch")
                 .text("group_id", "The name of the group", row -> row.member().group())
                 .text("member_id", "The id of the member", row -> row.member().memberId())
                 .partition(AssignmentRow::partition);
@@ -241,13 +260,23 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
         return View.<Map.Entry<SharePartitionKey, StoredShareState>>named(
                         "share_offsets", "What the coordinator of a share group has stored of a partition")
                 .text("group_id", "The name of the group", row -> row.getKey().group())
-                .partition(row -> new TopicPartition(row.getValue().topic(), row.getKey().partition()))
-                .integer("start_offset", "The group is done with every record below it; null until it has begun", row -> {
-                    long offset = row.getValue().state().startOffset();
-                    return offset == ShareState.UNSET ? null : Long.valueOf(offset);
-                })
-                .integer("done", "How many records after it the group is done with", row -> row.getValue().state().done())
-                .timestamp("stored_at", "When it was stored last", row -> row.getValue().storedAtMs());
+                .partition(row ->
+                        new TopicPartition(row.getValue().topic(), row.getKey().partition()))
+                .integer(
+                        "start_offset",
+                        "The group is done with every record below it; null until it has begun",
+                        row -> {
+                            long offset = row.getValue().state().startOffset();
+                            return offset == ShareState.UNSET ? null : Long.valueOf(offset);
+                        })
+                .integer(
+                        "done",
+                        "How many records after it the group is done with",
+                        row -> row.getValue().state().done())
+                .timestamp(
+                        "stored_at",
+                        "When it was stored last",
+                        row -> row.getValue().storedAtMs());
     }
 
     private TransactionRow transaction(Listed listed) {

@@ -1,17 +1,17 @@
 package io.moldau.broker.inspect.snapshot;
 
-import io.moldau.broker.inspect.relations.Source.Scope;
 import io.moldau.broker.inspect.relations.Source;
-import io.moldau.protocol.relations.View;
-import io.moldau.protocol.runtime.Loop;
-import io.moldau.protocol.runtime.Clock;
-import io.moldau.broker.share.ShareStatus.Head;
-import io.moldau.broker.share.ShareStatus;
+import io.moldau.broker.inspect.relations.Source.Scope;
 import io.moldau.broker.share.ShareShard;
+import io.moldau.broker.share.ShareStatus;
+import io.moldau.broker.share.ShareStatus.Head;
+import io.moldau.protocol.relations.View;
+import io.moldau.protocol.runtime.Clock;
+import io.moldau.protocol.runtime.Loop;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import java.util.List;
 
 /**
  * The relations over what this broker delivers to share groups. Any thread.
@@ -27,7 +27,11 @@ public record ShareRelations(int brokerId, Loop loop, Clock clock, List<ShareSha
     public List<Source<?>> sources() {
         return List.of(
                 new Source<>(partitions(), Scope.EACH_BROKER, this::capture),
-                Source.derived(locks(), Scope.EACH_BROKER, this::capture, all -> all.stream().flatMap(ShareRelations::locksOf)));
+                Source.derived(
+                        locks(),
+                        Scope.EACH_BROKER,
+                        this::capture,
+                        all -> all.stream().flatMap(ShareRelations::locksOf)));
     }
 
     private CompletableFuture<List<Captured>> capture() {
@@ -35,23 +39,51 @@ public record ShareRelations(int brokerId, Loop loop, Clock clock, List<ShareSha
         // The time from before the capture: a lock never seems to be more overdue than it is.
         long atMs = clock.wallMs();
         ShareStatus.gather(
-                shards, any -> true, loop, all -> captured.complete(all.stream().map(each -> new Captured(each, atMs)).toList()));
+                shards,
+                any -> true,
+                loop,
+                all -> captured.complete(
+                        all.stream().map(each -> new Captured(each, atMs)).toList()));
         return captured;
     }
 
     private View<Captured> partitions() {
         return View.<Captured>named("share_partitions", "A partition that its leader is delivering to a share group")
-                .text("group_id", "The name of the group", row -> row.status().key().group())
+                .text(
+                        "group_id",
+                        "The name of the group",
+                        row -> row.status().key().group())
                 .partition(row -> row.status().id())
                 .integer("broker", "The leader", row -> brokerId)
                 .integer("leader_epoch", "Its epoch", row -> row.status().leaderEpoch())
-                .integer("start_offset", "The group is done with every record below it", row -> row.status().startOffset())
-                .integer("lag", "The records that the group is not done with", row -> row.status().lag())
-                .integer("locks", "How many records the members hold", row -> row.status().locks())
-                .integer("in_flight", "How many records count towards the limit", row -> row.status().inFlightRecords())
-                .integer("lock_limit", "At this many records in flight, no new one is delivered", row -> row.status().lockLimit())
-                .integer("unwritten_letters", "The records that wait for their dead letters", row -> row.status().unwrittenLetters())
-                .integer("waiters", "The fetches that wait for records", row -> row.status().waiters())
+                .integer(
+                        "start_offset",
+                        "The group is done with every record below it",
+                        row -> row.status().startOffset())
+                .integer(
+                        "lag",
+                        "The records that the group is not done with",
+                        row -> row.status().lag())
+                .integer(
+                        "locks",
+                        "How many records the members hold",
+                        row -> row.status().locks())
+                .integer(
+                        "in_flight",
+                        "How many records count towards the limit",
+                        row -> row.status().inFlightRecords())
+                .integer(
+                        "lock_limit",
+                        "At this many records in flight, no new one is delivered",
+                        row -> row.status().lockLimit())
+                .integer(
+                        "unwritten_letters",
+                        "The records that wait for their dead letters",
+                        row -> row.status().unwrittenLetters())
+                .integer(
+                        "waiters",
+                        "The fetches that wait for records",
+                        row -> row.status().waiters())
                 .text(
                         "oldest_state",
                         "Of the first record in flight: acquired, available or archiving. Null without one, like the further columns",
@@ -79,7 +111,10 @@ public record ShareRelations(int brokerId, Loop loop, Clock clock, List<ShareSha
 
     private static View<LockRow> locks() {
         return View.<LockRow>named("share_locks", "A member of a share group that holds records of a partition")
-                .text("group_id", "The name of the group", row -> row.status().key().group())
+                .text(
+                        "group_id",
+                        "The name of the group",
+                        row -> row.status().key().group())
                 .text("member_id", "The id of the member", LockRow::member)
                 .partition(row -> row.status().id())
                 .integer("locks", "How many records it holds", LockRow::locks);

@@ -1,14 +1,14 @@
 package io.moldau.report.action;
 
-import io.moldau.report.GroupReport;
-import io.moldau.admin.GroupListing;
 import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
 import io.moldau.admin.GroupDescription;
+import io.moldau.admin.GroupListing;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.GroupFinder;
+import io.moldau.report.GroupReport;
 import io.moldau.report.Listing;
 import io.moldau.report.PartitionChoice;
 import io.moldau.report.RefusalException;
@@ -30,7 +30,6 @@ public record OffsetReset(String group, boolean isNewGroup, List<NewOffset> offs
     public OffsetReset(String group, boolean isNewGroup, List<NewOffset> offsets) {
         this(group, isNewGroup, offsets, false);
     }
-
 
     /**
      * The new offset of one partition.
@@ -70,7 +69,8 @@ public record OffsetReset(String group, boolean isNewGroup, List<NewOffset> offs
         return plan(admin, group, topics, target, true);
     }
 
-    private static OffsetReset plan(Admin admin, GroupDescription group, List<String> topics, ResetTarget target, boolean isShare) {
+    private static OffsetReset plan(
+            Admin admin, GroupDescription group, List<String> topics, ResetTarget target, boolean isShare) {
         String name = group.listing().group();
         if (!group.members().isEmpty()) {
             throw GroupFinder.notEmpty(group);
@@ -84,7 +84,9 @@ public record OffsetReset(String group, boolean isNewGroup, List<NewOffset> offs
                 name,
                 group.isDead(),
                 logs.stream()
-                        .map(log -> new NewOffset(log, asked.getOrDefault(log.partition(), log.end()))).toList(), isShare);
+                        .map(log -> new NewOffset(log, asked.getOrDefault(log.partition(), log.end())))
+                        .toList(),
+                isShare);
     }
 
     private static List<ResetRange> logs(Admin admin, GroupListing group, List<String> topics) {
@@ -96,8 +98,8 @@ public record OffsetReset(String group, boolean isNewGroup, List<NewOffset> offs
                     topic -> partitions.addAll(PartitionChoice.parse(topic).find(admin)));
         }
         if (partitions.isEmpty()) {
-            throw new RefusalException(
-                    "group " + group.group() + " has no " + (group.isShare() ? "start" : "committed") + " offsets: choose the partitions with --topic");
+            throw new RefusalException("group " + group.group() + " has no " + (group.isShare() ? "start" : "committed")
+                    + " offsets: choose the partitions with --topic");
         }
         Map<TopicPartition, Long> starts =
                 Futures.await(admin.logs().starts(partitions)).all();
@@ -147,7 +149,10 @@ public record OffsetReset(String group, boolean isNewGroup, List<NewOffset> offs
         Map<TopicPartition, Long> chosen = new TreeMap<>();
         offsets.forEach(each -> chosen.put(each.log().partition(), each.offset()));
         try {
-            Futures.await(isShare ? admin.groups().shares().alterOffsets(group, chosen) : admin.groups().commit(group, chosen));
+            Futures.await(
+                    isShare
+                            ? admin.groups().shares().alterOffsets(group, chosen)
+                            : admin.groups().commit(group, chosen));
         } catch (ApiException e) {
             // A consumer has joined in the meantime.
             if (e.error() == ErrorCode.UNKNOWN_MEMBER_ID || e.error() == ErrorCode.NON_EMPTY_GROUP) {

@@ -318,7 +318,11 @@ public final class FactCollector {
                 "the lag of group " + group,
                 admin.logs().offsetsAt(committed.keySet(), now.toEpochMilli() - RECENT_MS),
                 Map.of());
-        return new IdleGroup(group, PartitionLag.of(admin, committed.keySet(), committed, now), !recent.isEmpty(), listing.isShare());
+        return new IdleGroup(
+                group,
+                PartitionLag.of(admin, committed.keySet(), committed, now),
+                !recent.isEmpty(),
+                listing.isShare());
     }
 
     private static Map<String, ConfigValue> byKey(Collection<ConfigValue> values) {
