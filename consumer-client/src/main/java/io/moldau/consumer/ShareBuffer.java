@@ -38,6 +38,12 @@ final class ShareBuffer<K, V> {
         fetches.add(new AcquiredFetch(acquired, reader, config.checkCrcs(), unsent));
     }
 
+    /** Finishes with a response whose records the end of its session releases. */
+    void drop(ShareEvent.Acquired acquired) {
+        acquired.batches().release();
+        consumed++;
+    }
+
     /** How many of the added responses are finished. */
     long consumed() {
         return consumed;
@@ -62,6 +68,13 @@ final class ShareBuffer<K, V> {
                 }
             } catch (ConsumeException e) {
                 failure = e;
+            } catch (Throwable e) {
+                // Such as an Error of a deserializer or a codec. Reading on would take the failed records for gaps.
+                records.forEach(
+                        lost -> unsent.add(lost.lease(), lost.offset(), lost.offset(), AcknowledgeType.RELEASE.id()));
+                fetch.releaseRest();
+                finishFirst();
+                throw e;
             }
         }
         ConsumeException thrown = failure;

@@ -69,6 +69,9 @@ public final class ShareConsumer<K, V> implements AutoCloseable {
     private @Nullable ConsumeException refusal;
     private Set<String> subscription = Set.of();
 
+    /** How many {@link ShareEvent.Left} are still to come; the records before them belong to sessions that end. */
+    private int leaving;
+
     ShareConsumer(
             ShareConsumerConfig config,
             ClientRuntime runtime,
@@ -121,6 +124,7 @@ public final class ShareConsumer<K, V> implements AutoCloseable {
         open.clear();
         renewed.clear();
         buffer.releaseAll();
+        leaving++;
         List<Acknowledgements> releases = takeUnsent();
         runtime.loop().execute(() -> fetcher.unsubscribe(releases, done));
     }
@@ -271,7 +275,13 @@ public final class ShareConsumer<K, V> implements AutoCloseable {
 
     private void accept(@Nullable Object event) {
         if (event instanceof ShareEvent.Acquired acquired) {
-            buffer.add(acquired);
+            if (leaving > 0) {
+                buffer.drop(acquired);
+            } else {
+                buffer.add(acquired);
+            }
+        } else if (event instanceof ShareEvent.Left) {
+            leaving--;
         } else if (event instanceof ShareEvent.Refused refused) {
             refusal = new ConsumeException(Reason.REFUSED, refused.partition(), refused.message());
         } else if (event instanceof ShareEvent.Acknowledged result) {

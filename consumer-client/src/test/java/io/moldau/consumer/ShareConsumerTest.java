@@ -43,6 +43,8 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -234,6 +236,55 @@ class ShareConsumerTest {
 
         assertThat(acknowledged)
                 .containsExactlyInAnyOrder("accept 0-0", "release 1-1", "accept 2-2", "release 3-4", "release 5-5");
+    }
+
+    @Test
+    void aRecordWhoseDeserializerThrowsAnErrorIsNoGap() {
+        deliver(List.of(range(0, 2, 1)), Batches.batch(0, 3));
+        deliver(List.of(range(3, 3, 1)), Batches.batch(3, 1));
+        offerShareGroups();
+        var failed = new AtomicBoolean();
+        Deserializer<String> failsOnce = (topic, bytes) -> {
+            String text = UTF_8.decode(Objects.requireNonNull(bytes)).toString();
+            if (text.equals("v1") && !failed.getAndSet(true)) {
+                throw new StackOverflowError();
+            }
+            return text;
+        };
+        try (var consumer = consumer(failsOnce)) {
+            assertThatThrownBy(() -> consumer.poll(LONG)).isInstanceOf(StackOverflowError.class);
+            var records = consumer.poll(LONG);
+            assertThat(consumer.commitSync(LONG)).containsExactly(entry(T0, ErrorCode.NONE));
+            assertThat(acknowledged).containsExactly("release 0-2", "accept 3-3");
+            assertThat(records).map(ShareRecord::offset).containsExactly(3L);
+        }
+    }
+
+    @Test
+    void aNewSubscriptionReturnsNoRecordThatTheEndOfTheLastOneReleases() {
+        var received = new Semaphore(0);
+        var polled = new Semaphore(0);
+        answers.add(() -> {
+            // Holds the loop when it has passed the response on, so that the session is still open at the next poll.
+            var unused = loops.loops().get(0).schedule(100, () -> {
+                received.release();
+                polled.acquireUninterruptibly();
+            });
+            return data(List.of(range(0, 0, 1)), Batches.batch(0, 1));
+        });
+        try (var consumer = member()) {
+            try {
+                assertThat(consumer.poll(Duration.ZERO)).isEmpty();
+                received.acquireUninterruptibly();
+                consumer.unsubscribe();
+                consumer.subscribe(List.of("t"));
+                assertThat(consumer.poll(Duration.ZERO)).isEmpty();
+            } finally {
+                polled.release();
+            }
+            deliver(List.of(range(0, 0, 2)), Batches.batch(0, 1));
+            assertThat(consumer.poll(LONG)).map(ShareRecord::toString).containsExactly("t-0@0, delivery 2");
+        }
     }
 
     @Test

@@ -17,6 +17,9 @@ public sealed interface ShareEvent {
      */
     record Acquired(Lease lease, ByteBuf batches, List<AcquiredRecords> ranges) implements ShareEvent {}
 
+    /** The loop has begun to end the sessions for an unsubscription, and passes on no more of their records. */
+    record Left() implements ShareEvent {}
+
     /** The result of acknowledgements; each gets one. */
     record Acknowledged(Acknowledgements acknowledgements, ErrorCode error) implements ShareEvent {}
 

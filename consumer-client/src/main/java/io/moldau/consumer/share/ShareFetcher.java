@@ -116,6 +116,7 @@ public final class ShareFetcher {
     public void unsubscribe(List<Acknowledgements> last, Runnable done) {
         wanted = false;
         sessions.values().forEach(ShareSession::close);
+        events.accept(new ShareEvent.Left());
         membership.leave(() -> {
             afterSessions.add(done);
             advance();
