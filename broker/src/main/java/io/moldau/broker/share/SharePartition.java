@@ -45,6 +45,10 @@ final class SharePartition {
     private final int firstEpoch;
 
     private int epoch;
+
+    /** The newest epoch in the log when this replica was last seen to lead. */
+    private int logEpoch = ShareState.NO_EPOCH;
+
     private @Nullable Delivery delivery;
 
     /** No member gets records before the write with this sequence is stored. */
@@ -99,10 +103,17 @@ final class SharePartition {
             return;
         }
         var window = new Window(state, sequence, settings().deliveryLimit(), ports.nowMs());
+        // A log that has lost records may have grown again before the first member came.
+        long sameUpTo = partition.log().endOfEpoch(state.logEpoch()).endOffset();
+        if (sameUpTo >= 0 && sameUpTo < window.end()) {
+            goBack(window, sameUpTo);
+        }
+        long stateEpoch = state.stateEpoch();
         delivery = new Delivery(
                 window,
                 new Locks(window, key.group(), ports),
-                new StateWriter(key, firstEpoch, state.stateEpoch(), window, ports, this::onWritten),
+                new StateWriter(
+                        key, firstEpoch, () -> window.state(stateEpoch, logEpoch), window, ports, this::onWritten),
                 new Archiver(window, key.group(), partition, ports, this::settle));
         if (isNew) {
             // Otherwise the next leader would choose again, and pass over what was delivered but not accepted.
@@ -130,6 +141,7 @@ final class SharePartition {
         // No other broker has led between two successive epochs, so the locks stay.
         if (partition.role() instanceof Role.Leader leader && leader.leaderEpoch() - epoch <= 1) {
             epoch = leader.leaderEpoch();
+            logEpoch = partition.log().epochs().latestEpoch();
         } else {
             end(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         }
@@ -229,18 +241,22 @@ final class SharePartition {
     private void followLog(Window window, long nowMs) {
         Log log = partition.log();
         if (window.end() > log.endOffset()) {
-            LOG.warn(
-                    "{}: the share group {} had reached offset {}, and goes on at the end of the log, {}",
-                    partition.id(),
-                    key.group(),
-                    window.end(),
-                    log.endOffset());
-            window.truncateTo(log.endOffset());
-            afterWrite = window.demandWrite();
+            goBack(window, log.endOffset());
         }
         if (window.start() < log.logStartOffset()) {
             window.skip(window.start(), log.logStartOffset() - 1, nowMs);
         }
+    }
+
+    private void goBack(Window window, long offset) {
+        LOG.warn(
+                "{}: the share group {} had reached offset {}, and goes back to {}: the log lacks the records between",
+                partition.id(),
+                key.group(),
+                window.end(),
+                offset);
+        window.truncateTo(offset);
+        afterWrite = window.demandWrite();
     }
 
     /** How many records members could get now. */

@@ -1,10 +1,12 @@
 package io.moldau.broker.share;
 
 import io.moldau.broker.share.state.SharePartitionKey;
+import io.moldau.broker.share.state.ShareState;
 import io.moldau.protocol.api.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Stores the state of a {@link Window} whenever it has changed, and tells those that wait for it. A write that fails may
@@ -20,7 +22,7 @@ final class StateWriter {
 
     private final SharePartitionKey key;
     private final int leaderEpoch;
-    private final long stateEpoch;
+    private final Supplier<ShareState> state;
     private final Window window;
     private final SharePorts ports;
     private final Consumer<ErrorCode> onAnswer;
@@ -37,13 +39,13 @@ final class StateWriter {
     StateWriter(
             SharePartitionKey key,
             int leaderEpoch,
-            long stateEpoch,
+            Supplier<ShareState> state,
             Window window,
             SharePorts ports,
             Consumer<ErrorCode> onAnswer) {
         this.key = key;
         this.leaderEpoch = leaderEpoch;
-        this.stateEpoch = stateEpoch;
+        this.state = state;
         this.window = window;
         this.ports = ports;
         this.onAnswer = onAnswer;
@@ -84,8 +86,7 @@ final class StateWriter {
             long sequence = window.beginWrite();
             inFlight++;
             ports.count(ShareCount.WRITES, 1);
-            ports.store()
-                    .write(key, leaderEpoch, sequence, window.state(stateEpoch), error -> onWritten(sequence, error));
+            ports.store().write(key, leaderEpoch, sequence, state.get(), error -> onWritten(sequence, error));
         }
     }
 

@@ -228,7 +228,7 @@ final class Window {
     }
 
     /** The state to store. A delivery that has not ended is not in it. */
-    ShareState state(long stateEpoch) {
+    ShareState state(long stateEpoch, int logEpoch) {
         List<ShareState.Range> ranges = new ArrayList<>();
         long start = start();
         for (Run run : runs) {
@@ -249,7 +249,7 @@ final class Window {
                 ranges.add(new ShareState.Range(first, run.last, state, deliveries));
             }
         }
-        return new ShareState(stateEpoch, start, Collections.unmodifiableList(ranges));
+        return new ShareState(stateEpoch, start, Collections.unmodifiableList(ranges), logEpoch);
     }
 
     /** Moves the start offset past what is done and stored, and joins runs that no longer differ. */

@@ -57,8 +57,12 @@ final class ShareFixture {
         private int leaderEpoch = -1;
         private long sequence;
 
+        /** Apart from the state, so that tests compare states without it. */
+        private int logEpoch = ShareState.NO_EPOCH;
+
         void reset(long startOffset) {
             state = new ShareState(state.stateEpoch() + 1, startOffset, List.of());
+            logEpoch = ShareState.NO_EPOCH;
         }
 
         private ErrorCode read(int epoch) {
@@ -77,7 +81,8 @@ final class ShareFixture {
                 return ErrorCode.FENCED_LEADER_EPOCH;
             } else if (number > sequence) {
                 sequence = number;
-                state = next;
+                state = new ShareState(next.stateEpoch(), next.startOffset(), next.ranges());
+                logEpoch = next.logEpoch();
             }
             return ErrorCode.NONE;
         }
@@ -111,7 +116,10 @@ final class ShareFixture {
             send(
                     () -> {
                         ErrorCode error = store.read(leaderEpoch);
-                        loaded[0] = new Loaded(store.state, store.sequence);
+                        ShareState state = store.state;
+                        loaded[0] = new Loaded(
+                                new ShareState(state.stateEpoch(), state.startOffset(), state.ranges(), store.logEpoch),
+                                store.sequence);
                         return error;
                     },
                     error -> done.accept(error == ErrorCode.NONE ? loaded[0] : null, error));

@@ -140,7 +140,9 @@ final class ShareModel {
         return new ShareFixture.Store.Fate(random.nextInt(slowMs), random.nextInt(slowMs), applies, !fails);
     }
 
-    private ShareState tamper(ShareState state) {
+    private ShareState tamper(ShareState written) {
+        // Each broker appends the records itself, in its own epoch: by their epochs the two logs would differ.
+        var state = new ShareState(written.stateEpoch(), written.startOffset(), written.ranges());
         return switch (bug) {
             case CONFIRMS_LOST_WRITES -> healed || random.nextBoolean() ? state : store.state;
             case STORES_NO_RANGES -> new ShareState(state.stateEpoch(), state.startOffset(), List.of());

@@ -440,6 +440,36 @@ class SharePartitionTest {
     }
 
     @Test
+    void aLogThatHasLostRecordsAndGrownAgainLosesNoNewRecord() {
+        fixture.deadLetters = unwritten -> false;
+        produce(2, 2, 2);
+        ann.fetch();
+        assertThat(ann.say(0, 5, ACCEPT, ACCEPT, ACCEPT, ACCEPT, REJECT, ACCEPT))
+                .containsExactly(NONE);
+        elect(1, 2);
+        fixture.loop.call(() -> fixture.log().truncateTo(2, time.clock().wallMs()));
+        time.runReady();
+        elect(2, BROKER);
+        produce(3, 3);
+        fixture.deadLetters = letters::addAll;
+        assertThat(bob.fetch()).isEqualTo("2-7#1");
+        assertThat(letters).isEmpty();
+    }
+
+    @Test
+    void whatIsAcceptedInALaterEpochOfTheSameLeaderStaysAccepted() {
+        produce(2);
+        ann.poll(500);
+        elect(1, BROKER);
+        produce(2);
+        ann.poll(500);
+        assertThat(ann.say(0, 3, ACCEPT)).containsExactly(NONE);
+        elect(3, BROKER);
+        produce(1);
+        assertThat(bob.fetch()).isEqualTo("4-4#1");
+    }
+
+    @Test
     void theLossOfLeadershipEndsWaitsButANewEpochKeepsLocks() {
         produce(2);
         ann.fetch();

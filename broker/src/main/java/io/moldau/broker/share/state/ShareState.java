@@ -10,9 +10,17 @@ import java.util.List;
  * @param startOffset every record below it is done; {@link #UNSET} until the leader has chosen where the group begins
  * @param ranges from the start offset on, in order and without overlap. An offset in none of them is available, and was
  *     never delivered
+ * @param logEpoch the newest leader epoch in the log of the leader that has written it, or {@link #NO_EPOCH}. A record of
+ *     a later epoch was never delivered, whatever the state says of its offset
  */
-public record ShareState(long stateEpoch, long startOffset, List<Range> ranges) {
+public record ShareState(long stateEpoch, long startOffset, List<Range> ranges, int logEpoch) {
     public static final long UNSET = -1;
+    public static final int NO_EPOCH = -1;
+
+    /** A state that no leader has written. */
+    public ShareState(long stateEpoch, long startOffset, List<Range> ranges) {
+        this(stateEpoch, startOffset, ranges, NO_EPOCH);
+    }
 
     /**
      * Consecutive offsets in one state.

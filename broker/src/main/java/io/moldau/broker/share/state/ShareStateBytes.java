@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * A {@link ShareState} as it is stored and sent: the state epoch in eight bytes, then unsigned varints. These are the
- * start offset plus one, and for each range its distance from the one before, its length minus one, and eight times its
+ * start offset plus one, the log epoch plus one, and for each range its distance from the one before, its length minus one, and eight times its
  * delivery count plus its state. Most ranges take three bytes. Stateless.
  */
 public final class ShareStateBytes {
@@ -23,9 +23,10 @@ public final class ShareStateBytes {
     @SuppressWarnings("EnumOrdinal") // the ordinals are Kafka's ids of the states
     public static byte[] write(ShareState state) {
         ByteBuffer out = ByteBuffer.allocate(
-                Long.BYTES + MAX_VARINT_BYTES * (1 + 3 * state.ranges().size()));
+                Long.BYTES + MAX_VARINT_BYTES * (2 + 3 * state.ranges().size()));
         out.putLong(state.stateEpoch());
         put(out, state.startOffset() + 1);
+        put(out, state.logEpoch() + 1L);
         long next = state.startOffset();
         for (Range range : state.ranges()) {
             put(out, range.firstOffset() - next);
@@ -48,6 +49,7 @@ public final class ShareStateBytes {
         try {
             long stateEpoch = in.getLong();
             long startOffset = get(in) - 1;
+            int logEpoch = (int) (get(in) - 1);
             List<Range> ranges = new ArrayList<>();
             for (long next = startOffset; in.hasRemaining(); ) {
                 long first = next + get(in);
@@ -60,7 +62,7 @@ public final class ShareStateBytes {
                 ranges.add(new Range(first, last, STATES[state], (int) (both >> STATE_BITS)));
                 next = last + 1;
             }
-            return new ShareState(stateEpoch, startOffset, Collections.unmodifiableList(ranges));
+            return new ShareState(stateEpoch, startOffset, Collections.unmodifiableList(ranges), logEpoch);
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("a delivery state is cut off after " + bytes.length + " bytes", e);
         }

@@ -20,12 +20,13 @@ class ShareStateRecordTest {
     private static final String KEY = "4e84" + "000167" + "00000000000000010000000000000002" + "00000003";
 
     private static final String VALUE = "0000" + "0274" + "00000000000003e8" + "00000004" + "0000000000000005"
-            + "0000010000000006" + "11" + "0000000000000007" + "ad02" + "000010" + "02040a" + "00";
+            + "0000010000000006" + "12" + "0000000000000007" + "ad02" + "04" + "000010" + "02040a" + "00";
 
     private static final ShareStateRecord SAMPLE = record(new ShareState(
             7,
             300,
-            List.of(new Range(300, 300, RecordState.AVAILABLE, 2), new Range(303, 307, RecordState.ACKNOWLEDGED, 1))));
+            List.of(new Range(300, 300, RecordState.AVAILABLE, 2), new Range(303, 307, RecordState.ACKNOWLEDGED, 1)),
+            3));
 
     private final GroupRecordFormat format = new GroupRecordFormat();
 
