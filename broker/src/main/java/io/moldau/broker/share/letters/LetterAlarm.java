@@ -31,7 +31,9 @@ public final class LetterAlarm {
         var source = new Source(group, partition);
         loop.execute(() -> {
             problems.put(
-                    source, "cannot write dead letters of group " + group + " from " + partition + " to " + topic + ": " + cause);
+                    source,
+                    "cannot write dead letters of group " + group + " from " + partition + " to " + topic + ": "
+                            + cause);
             Loop.Timer before = timers.put(source, loop.schedule(FORGET_MS, () -> end(source)));
             if (before != null) {
                 before.cancel();
@@ -61,7 +63,8 @@ public final class LetterAlarm {
         alarms.raise(
                 NAME,
                 Alarm.Level.WARNING,
-                problems.values().iterator().next() + (problems.size() > 1 ? " (and " + (problems.size() - 1) + " more)" : ""),
+                problems.values().iterator().next()
+                        + (problems.size() > 1 ? " (and " + (problems.size() - 1) + " more)" : ""),
                 "Mend that, or remove errors.deadletterqueue.topic.name from the group: the waiting records use up its locks.");
     }
 }

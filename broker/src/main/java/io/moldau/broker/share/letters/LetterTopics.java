@@ -101,7 +101,8 @@ public final class LetterTopics {
                                 request.timeoutMs(),
                                 (producerId, epoch, answered) -> answered.accept(ErrorCode.INVALID_TXN_STATE),
                                 () -> {},
-                                reply -> done.accept(new WriteDeadLettersResponse(reply.error().code(), reply.message())));
+                                reply -> done.accept(new WriteDeadLettersResponse(
+                                        reply.error().code(), reply.message())));
             } catch (ApiException e) {
                 done.accept(new WriteDeadLettersResponse(e.error().code(), e.getMessage()));
             }
@@ -111,7 +112,8 @@ public final class LetterTopics {
     private void requireName(String topic) {
         String prefix = broker.get().getString(PREFIX);
         if (topic.startsWith("__")) {
-            throw new ApiException(ErrorCode.INVALID_TOPIC_EXCEPTION, "names that begin with __ are for internal topics");
+            throw new ApiException(
+                    ErrorCode.INVALID_TOPIC_EXCEPTION, "names that begin with __ are for internal topics");
         } else if (!topic.startsWith(prefix)) {
             throw new ApiException(
                     ErrorCode.INVALID_TOPIC_EXCEPTION, "the topic's name lacks the prefix in " + PREFIX + "=" + prefix);

@@ -201,7 +201,10 @@ class LetterWriterTest {
 
         assertThat(results).containsExactly(true);
         assertThat(requests).isEqualTo(4);
-        assertThat(texts()).isEqualTo(LongStream.range(0, 3_000).mapToObj(offset -> offset + " null=null").toList());
+        assertThat(texts())
+                .isEqualTo(LongStream.range(0, 3_000)
+                        .mapToObj(offset -> offset + " null=null")
+                        .toList());
         assertThat(alarms.raised()).isEmpty();
     }
 
@@ -233,12 +236,15 @@ class LetterWriterTest {
         write(new Letter(0, 0, 1, true));
         assertThat(alarms.raised()).isEmpty();
         time.advance(LetterWriter.ALARM_AFTER_MS + 1_000);
-        assertThat(alarms.raised()).singleElement().satisfies(alarm -> assertThat(alarm.problem())
-                .contains("group g from topic-1 to dlq.work", cause));
+        assertThat(alarms.raised())
+                .singleElement()
+                .satisfies(alarm -> assertThat(alarm.problem()).contains("group g from topic-1 to dlq.work", cause));
         List<WriteDeadLettersResponse> direct = new ArrayList<>();
         topics.append(new WriteDeadLettersRequest(TARGET.topic(), 0, 1_000, new byte[0]), direct::add);
         time.runReady();
-        assertThat(direct.get(0).errorMessage()).as("the target's leader checks too").contains(cause);
+        assertThat(direct.get(0).errorMessage())
+                .as("the target's leader checks too")
+                .contains(cause);
 
         keys.remove(key);
         topicKeys.put(LetterTopics.ENABLE, "true");
