@@ -6,6 +6,7 @@ import io.moldau.sim.check.BrokenRuleError;
 import io.moldau.sim.check.Rule;
 import io.moldau.sim.plant.Plant;
 import io.moldau.sim.plant.SpoilsQueues;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class SharePlantedBugsTest {
     @Test
     void finishingReleasedRecords() {
-        assertBreaks(SpoilsQueues::finishingReleasedRecords, Rule.EACH_IS_DELIVERED);
+        // In a group with dead letters, the missing letter shows it first.
+        LongFunction<Run> withoutLetters = number -> new ShareSimulation(number * ShareSimulation.NO_LETTERS_EVERY);
+        assertThat(PlantedBugsTest.assertFound(100, SpoilsQueues::finishingReleasedRecords, withoutLetters))
+                .extracting(BrokenRuleError::rule)
+                .isEqualTo(Rule.EACH_IS_DELIVERED);
     }
 
     @Test

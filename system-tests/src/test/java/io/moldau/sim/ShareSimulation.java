@@ -44,6 +44,8 @@ final class ShareSimulation implements Run {
         TIERED
     }
 
+    static final int NO_LETTERS_EVERY = 3;
+
     private static final String TOPIC = "jobs";
     private static final String LETTERS = "dlq.jobs";
     private static final String GROUP = "workers";
@@ -54,6 +56,9 @@ final class ShareSimulation implements Run {
     private static final int LOCK_MS = 2_000;
     private static final int LIMIT_MS = 60_000;
     private static final int CHECK_INTERVAL_MS = 100;
+
+    /** Longer than a leader holds a fetch. */
+    private static final int FETCH_WAIT_MS = 600;
 
     private static final Map<String, String> BROKERS = Map.of(
             "moldau.share.version", "1",
@@ -82,7 +87,7 @@ final class ShareSimulation implements Run {
         this.chance = new SplittableRandom(~seed);
         this.source = Source.values()[(int) (seed % Source.values().length)];
         this.readCommitted = chance.nextInt(3) > 0;
-        this.hasLetters = chance.nextInt(3) > 0;
+        this.hasLetters = seed % NO_LETTERS_EVERY != 0;
         int limit = 2 + chance.nextInt(4);
         group.put("share.auto.offset.reset", "earliest");
         group.put("share.record.lock.duration.ms", Integer.toString(LOCK_MS));
@@ -247,6 +252,8 @@ final class ShareSimulation implements Run {
                     states() + " of logs that end at " + world.endOffset(TOPIC, 0) + " and "
                             + world.endOffset(TOPIC, 1));
         }
+        rules.traffic().onQueueEmpty();
+        world.runFor(FETCH_WAIT_MS);
         List<SortedSet<Long>> records = readRecords();
         List<SortedSet<Long>> letters = readLetters();
         for (int partition = 0; partition < PARTITIONS; partition++) {

@@ -107,7 +107,6 @@ public record ShareRules(ShareTraffic traffic, int lockMs, int limit) {
     /** A record is finished in a group with dead letters, and has none. */
     public void requireAccepted(int partition, long offset) {
         if (!mayHave(partition, traffic.story(partition, offset), ACCEPT)) {
-            requireFinished(partition, offset);
             throw broken(Rule.DEAD_LETTER_ARRIVES, partition, offset);
         }
     }

@@ -18,10 +18,12 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -113,7 +115,8 @@ public final class ShareTraffic implements Tamper {
     private final List<NavigableMap<Long, Story>> stories = new ArrayList<>();
     private final IdentityHashMap<Object, Exchange> last = new IdentityHashMap<>();
     private long requests;
-    private int unansweredFetches;
+    private final Set<Exchange> unansweredFetches = new HashSet<>();
+    private boolean queueIsEmpty;
 
     public ShareTraffic(Timeline timeline, int partitions, Epochs epochs) {
         this.timeline = timeline;
@@ -131,7 +134,12 @@ public final class ShareTraffic implements Tamper {
 
     /** Each of these may have been a delivery that no member has seen. */
     int unansweredFetches() {
-        return unansweredFetches;
+        return unansweredFetches.size();
+    }
+
+    /** Every record is finished, so later fetches deliver nothing, whether they get a response or not. */
+    public void onQueueEmpty() {
+        queueIsEmpty = true;
     }
 
     @Override
@@ -154,8 +162,10 @@ public final class ShareTraffic implements Tamper {
         RequestHeader header = RequestHeader.read(in);
         ApiMessage message = Messages.readRequest(header.apiKey(), in, header.apiVersion());
         if (message instanceof ShareFetchRequest fetch) {
-            unansweredFetches++;
             Exchange exchange = begin(connection, header, host, fetch.memberId(), fetch.shareSessionEpoch());
+            if (!queueIsEmpty) {
+                unansweredFetches.add(exchange);
+            }
             fetch.topics()
                     .forEach(topic -> topic.partitions()
                             .forEach(row -> row.acknowledgementBatches()
@@ -212,7 +222,7 @@ public final class ShareTraffic implements Tamper {
             exchange.latestAtAnswer[partition] = exchange.ledAtAnswer[partition] < 0 ? epochs.latest(partition) : -1;
         }
         if (message instanceof ShareFetchResponse fetched) {
-            unansweredFetches--;
+            unansweredFetches.remove(exchange);
             exchange.error = ErrorCode.of(fetched.errorCode());
             fetched.responses()
                     .forEach(topic -> topic.partitions().forEach(row -> {
