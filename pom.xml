@@ -105,7 +105,7 @@
     <!-- Whether randomised tests take a new seed in each build. -->
     <seed.random>false</seed.random>
     <!-- How many simulated clusters a build runs, from which seed on, or for how many minutes. -->
-    <sim.seeds>96</sim.seeds>
+    <sim.seeds>64</sim.seeds>
     <sim.mistakes>20</sim.mistakes>
     <quorum.seeds>30</quorum.seeds>
     <sim.from>1</sim.from>

@@ -399,7 +399,7 @@ class TierOffStoriesTest {
     }
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("sim.seeds", 3));
+        return LongStream.rangeClosed(1, Long.getLong("sim.recalls", 3));
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -36,12 +36,14 @@ import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A word count on Kafka Streams and a file copy on Kafka Connect, both unmodified, continue after the coordinator of
  * the word count's group is killed and stays down. No word and no line is missing at the end.
  */
+@Tag("chaos")
 class ApplicationsIT {
 
     private static final int LINES = Integer.getInteger("moldau.lines", 2_000);
