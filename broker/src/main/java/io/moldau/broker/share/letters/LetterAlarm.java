@@ -65,6 +65,6 @@ public final class LetterAlarm {
                 Alarm.Level.WARNING,
                 problems.values().iterator().next()
                         + (problems.size() > 1 ? " (and " + (problems.size() - 1) + " more)" : ""),
-                "Mend that, or remove errors.deadletterqueue.topic.name from the group: the waiting records use up its locks.");
+                "Mend that, or remove errors.deadletterqueue.topic.name from the group: waiting letters can stop its queue.");
     }
 }

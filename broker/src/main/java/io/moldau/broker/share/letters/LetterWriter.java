@@ -91,6 +91,10 @@ public final class LetterWriter implements DeadLetters {
                 return;
             }
             topic = wanted;
+            if (topic.equals(source.id().topic())) {
+                retry("the group consumes that topic, so each letter that fails would cause another");
+                return;
+            }
             Target target;
             try {
                 target = ports.topics().target(topic, source.id().partition());

@@ -255,6 +255,19 @@ class LetterWriterTest {
     }
 
     @Test
+    void aLetterNeverGoesToTheTopicOfItsRecord() {
+        Partition same = broker.lead(TARGET);
+        broker.append(TARGET, KeyedBatches.of("a=1"), 1, 0);
+
+        broker.loopOf(TARGET).execute(() -> writer.write("g", same, List.of(new Letter(0, 0, 1, true)), results::add));
+        time.advance(LetterWriter.ALARM_AFTER_MS + 1_000);
+
+        assertThat(letters()).hasSize(1);
+        assertThat(results).isEmpty();
+        assertThat(alarms.raised().get(0).problem()).contains("the group consumes that topic");
+    }
+
+    @Test
     void noPrefixOpensAnInternalTopic() {
         brokerKeys.put(LetterTopics.PREFIX, "");
         List<WriteDeadLettersResponse> direct = new ArrayList<>();
