@@ -299,6 +299,9 @@ final class GroupMembership implements Membership {
             case UNKNOWN_MEMBER_ID -> startOver(MemberIdentity.NONE, error);
             case ILLEGAL_GENERATION -> startOver(MemberIdentity.named(identity.memberId()), error);
             case REBALANCE_IN_PROGRESS -> joinLater();
+            // The response has no message, and the code alone does not tell these causes apart.
+            case INCONSISTENT_GROUP_PROTOCOL ->
+                becomeRefused(what + " (it may be a share group, or have other assignors)", error);
             default -> {
                 if (error.isRetriable()) {
                     joinLater();

@@ -36,6 +36,7 @@ final class GroupHarness {
     final Map<String, Integer> topics = new TreeMap<>(Map.of("t", 2));
     final FakeCoordinator coordinator;
     final List<String> events = new ArrayList<>();
+    final List<GroupFailure> failures = new ArrayList<>();
     final List<String> commits = new ArrayList<>();
     final SimLoop loop = scheduler.loop("consumer");
     final ConsumerGroup group;
@@ -191,6 +192,7 @@ final class GroupHarness {
             events.add("assigned " + assigned.stream().sorted().toList());
         } else if (event instanceof GroupEvent.Failed failed) {
             events.add("failed " + failed.failure().error());
+            failures.add(failed.failure());
         }
     }
 

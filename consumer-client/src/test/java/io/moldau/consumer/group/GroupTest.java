@@ -180,6 +180,15 @@ class GroupTest {
     }
 
     @Test
+    void aRefusedProtocolNamesItsUsualCauses() {
+        GroupHarness harness = new GroupHarness();
+        harness.coordinator.refuse(ApiKey.JOIN_GROUP, ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+        harness.subscribe("t");
+        harness.pass(5_000);
+        assertThat(harness.failures).singleElement().asString().contains("share group", "assignors");
+    }
+
+    @Test
     void retriesAfterRetriableErrors() {
         GroupHarness harness = new GroupHarness();
         harness.coordinator.refuse(ApiKey.FIND_COORDINATOR, ErrorCode.COORDINATOR_NOT_AVAILABLE);
