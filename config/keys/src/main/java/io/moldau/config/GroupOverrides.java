@@ -80,9 +80,10 @@ public final class GroupOverrides {
         Optional<String> backoff = group.getInt(ShareSettings.MAX_BACKOFF) == 0
                 ? Optional.empty()
                 : group.orderProblem(ShareSettings.BACKOFF, ShareSettings.MAX_BACKOFF);
-        // A broker's own contradiction for one type of groups must not keep the other type from being set.
+        // A broker's own contradiction must not keep a group's other keys from being set.
         Stream<String> rare = TYPES.stream()
-                .filter(type -> overrides.keySet().stream().anyMatch(name -> name.startsWith(type)))
+                .filter(type -> overrides.containsKey(type + "heartbeat.interval.ms")
+                        || overrides.containsKey(type + "session.timeout.ms"))
                 .flatMap(type -> tooRare(group, type).stream());
         return Stream.concat(rare, backoff.stream()).toList();
     }

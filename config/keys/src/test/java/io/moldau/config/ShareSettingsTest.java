@@ -72,6 +72,16 @@ class ShareSettingsTest {
     }
 
     @Test
+    void aBrokersOwnContradictionRefusesOnlyTheKeysThatItConcerns() {
+        Settings odd = Settings.of(KeyTable.broker(), Map.of("group.share.heartbeat.interval.ms", "90000"));
+
+        assertThat(GroupOverrides.contradictionsIn(Map.of(ShareSettings.START, "earliest"), odd))
+                .isEmpty();
+        assertThat(GroupOverrides.contradictionsIn(Map.of("share.session.timeout.ms", "50000"), odd))
+                .hasSize(1);
+    }
+
+    @Test
     void theBackOffDoublesUpToItsLimit() {
         ShareSettings group = ShareSettings.of(Map.of(ShareSettings.BACKOFF, "100", ShareSettings.MAX_BACKOFF, "500"));
 
