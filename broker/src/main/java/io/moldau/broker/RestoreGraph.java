@@ -54,7 +54,7 @@ record RestoreGraph(List<ApiHandler<?>> handlers) implements Part {
         }
         var cluster = new RestoringCluster(
                 broker.clusterId(),
-                broker.configs().broker()::get,
+                broker.configs().broker(),
                 inForce,
                 control.controller(),
                 control.topicPolicy(),

@@ -411,7 +411,8 @@ class TierOffStoriesTest {
         for (int round = 0; round < 4; round++) {
             set(TopicTiering.ENABLE, String.valueOf(round == 2));
             world.runFor(chance.nextInt(1_500));
-            bucket.injectOnce(BucketFault.values()[chance.nextInt(BucketFault.values().length)], request -> true);
+            List<BucketFault> faults = List.of(BucketFault.values());
+            bucket.injectOnce(faults.get(chance.nextInt(faults.size())), request -> true);
             SimNode victim = world.broker(1 + chance.nextInt(3));
             if (chance.nextBoolean()) {
                 victim.kill();

@@ -132,7 +132,7 @@ public final class LogTier {
                 state.restartAt(tail, startOffset, limits, context.clock().wallMs());
                 return true;
             }
-            withdraw();
+            var unused = withdraw();
             return false;
         });
     }

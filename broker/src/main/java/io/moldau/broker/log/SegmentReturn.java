@@ -117,6 +117,7 @@ public final class SegmentReturn {
      * @return on the loop, whether the log has the segment durably; false if the log has changed meanwhile. Fails with
      *     a {@link MismatchException}, or with the error of the download or of the disk
      */
+    @SuppressWarnings("FutureReturnValueIgnored") // the last stage waits for the future that the handler returns
     public CompletableFuture<Boolean> run(
             Function<DiskFile, CompletableFuture<Void>> download, BooleanSupplier stillWanted) {
         BooleanSupplier goesOn = () -> isCurrent() && stillWanted.getAsBoolean();

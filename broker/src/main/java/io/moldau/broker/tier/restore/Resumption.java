@@ -62,7 +62,7 @@ public final class Resumption implements Duty {
                 return lead(awaited, List.of());
             }
             Manifest manifest = stored.manifest();
-            return manifest.endOffset() > replica.log().endOffset() && manifest.leaderEpoch() >= awaited.leaderEpoch()
+            return (manifest.endOffset() > replica.log().endOffset() && manifest.leaderEpoch() >= awaited.leaderEpoch())
                             || manifest.leaderEpoch() > awaited.leaderEpoch()
                     ? raiseEpoch(awaited, manifest)
                     : whileAwaited(
