@@ -100,6 +100,8 @@ final class ConfigValidation {
             } else if (name.equals("kafka.metrics.reporters") && !value.isBlank()) {
                 warning(name + "=" + value + " has no effect: such a reporter reads Kafka's Yammer registry, which"
                         + " Moldau lacks; read JMX or the HTTP port's /metrics");
+            } else if (name.equals("group.share.enable")) {
+                warning(name + " has no effect: the feature share.version turns share groups on");
             } else if (!key.isEffective()) {
                 warning(name + " is accepted, but has no effect in Moldau yet");
             }

@@ -100,7 +100,7 @@ class ShareFailoverIT {
                 killedMs.add(System.currentTimeMillis());
                 broker.kill9();
                 // The next leaders and the next coordinator inherit a dead member.
-                Client client = Client.values()[kill % 3];
+                Client client = List.of(Client.values()).get(kill % 3);
                 queue.kill(client + "-" + kill / 3);
                 queue.startProcess(client + "-" + (kill / 3 + 1), client, STALL_MS);
                 awaitProgress(queue);

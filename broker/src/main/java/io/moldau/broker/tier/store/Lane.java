@@ -1,5 +1,6 @@
 package io.moldau.broker.tier.store;
 
+import io.moldau.config.StoreConfig;
 import io.moldau.protocol.runtime.system.ThreadPriority;
 import java.io.EOFException;
 import java.io.FileNotFoundException;
@@ -53,9 +54,13 @@ public final class Lane implements AutoCloseable {
         this(store, name, size, timeoutMs, daemons(name));
     }
 
-    /** A lane that moves records. Its threads leave the processor to the loops, where producers wait. */
-    static Lane ofTransfers(String store, String name, int size, long timeoutMs) {
-        return new Lane(store, name, size, timeoutMs, ThreadPriority.low(daemons(name)));
+    /**
+     * A lane that moves records. The threads for S3 compute much, and leave the processor to the loops, where producers
+     * wait. Those for a directory do not: lowering a priority starts a process, and an embedded broker starts none.
+     */
+    static Lane ofTransfers(StoreConfig store, String name, int size) {
+        ThreadFactory workers = store.s3() == null ? daemons(name) : ThreadPriority.low(daemons(name));
+        return new Lane(store.url(), name, size, store.timeoutMs(), workers);
     }
 
     private Lane(String store, String name, int size, long timeoutMs, ThreadFactory workers) {

@@ -8,11 +8,10 @@ public record Lanes(Lane small, Lane downloads, Lane uploads) implements AutoClo
     public static final int SMALL_THREADS = 16;
 
     public static Lanes of(StoreConfig config) {
-        String url = config.url();
         return new Lanes(
-                new Lane(url, "bucket", SMALL_THREADS, config.timeoutMs()),
-                Lane.ofTransfers(url, "download", config.downloads(), config.timeoutMs()),
-                Lane.ofTransfers(url, "upload", config.uploads(), config.timeoutMs()));
+                new Lane(config.url(), "bucket", SMALL_THREADS, config.timeoutMs()),
+                Lane.ofTransfers(config, "download", config.downloads()),
+                Lane.ofTransfers(config, "upload", config.uploads()));
     }
 
     @Override
