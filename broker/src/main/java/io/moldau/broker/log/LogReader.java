@@ -361,8 +361,10 @@ final class LogReader {
         if (slice.isEmpty()) {
             return List.of();
         }
-        return aborted(fromOffset, () -> segments.get(Math.max(0, segments.floor(slice.baseOffset())))
-                .offsetBoundAt(slice.position() + slice.sizeInBytes()));
+        return aborted(
+                fromOffset,
+                () -> segments.get(Math.max(0, segments.floor(slice.baseOffset())))
+                        .offsetBoundAt(slice.position() + slice.sizeInBytes()));
     }
 
     /** Finds an offset, perhaps in an index. */

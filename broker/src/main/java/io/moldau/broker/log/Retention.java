@@ -30,7 +30,8 @@ public final class Retention {
      * @param highWatermark no segment that reaches beyond it is deleted for age or size
      * @param totalBytes of all segments
      */
-    public Retention(TopicConfig.Retention rules, long logStartOffset, long highWatermark, long nowMs, long totalBytes) {
+    public Retention(
+            TopicConfig.Retention rules, long logStartOffset, long highWatermark, long nowMs, long totalBytes) {
         this.rules = rules;
         this.logStartOffset = logStartOffset;
         this.highWatermark = highWatermark;

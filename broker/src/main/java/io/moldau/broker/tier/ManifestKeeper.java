@@ -8,7 +8,6 @@ import io.moldau.broker.tier.bucket.BucketJson;
 import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.ObjectStore;
 import io.moldau.broker.tier.bucket.RemotePartition;
-import io.moldau.controller.store.raft.RaftStorage.Stored;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +27,8 @@ public final class ManifestKeeper {
     private int claimEpoch = NO_CLAIM;
 
     /** To a conditional write; it has neither part if the store has refused. */
-    private record Answer(@Nullable String version, @Nullable Throwable error) {}
+    private record Answer(
+            @Nullable String version, @Nullable Throwable error) {}
 
     ManifestKeeper(TieredReplica replica) {
         this.replica = replica;
@@ -108,7 +108,8 @@ public final class ManifestKeeper {
         int epoch = leaderEpoch();
         if (epoch == NO_CLAIM) {
             return refuse("this replica does not lead");
-        } else if (changed.generation() != (stored == null ? 0 : stored.manifest().generation())) {
+        } else if (changed.generation()
+                != (stored == null ? 0 : stored.manifest().generation())) {
             return refuse("it has changed meanwhile");
         }
         Manifest next = changed.next(replica.ports().clusterId(), epoch);

@@ -271,16 +271,22 @@ class ControllerTopicsTest extends ControllerScene {
                 .get(0)
                 .value();
         one.delete("t");
-        assertThat(tree.text("/moldau/remote_deletions/" + Objects.requireNonNull(tiered).id())).isEqualTo("{\"version\":1,\"topic\":\"t\"}");
+        assertThat(tree.text("/moldau/remote_deletions/"
+                        + Objects.requireNonNull(tiered).id()))
+                .isEqualTo("{\"version\":1,\"topic\":\"t\"}");
     }
 
     @Test
     void theNextControllerKeepsTheProofThatAnEarlierOneHasStored() {
         hasBucket = true;
         Node one = new Node(1).start();
-        Uuid first = Objects.requireNonNull(one.create(topic("t", 1, 1)).orElseThrow().get(0).value()).id();
+        Uuid first = Objects.requireNonNull(
+                        one.create(topic("t", 1, 1)).orElseThrow().get(0).value())
+                .id();
         one.delete("t");
-        Uuid second = Objects.requireNonNull(one.create(topic("t", 1, 1)).orElseThrow().get(0).value()).id();
+        Uuid second = Objects.requireNonNull(
+                        one.create(topic("t", 1, 1)).orElseThrow().get(0).value())
+                .id();
         one.brokers.silence(1);
         one.delete("t");
         assertThat(tree.paths()).doesNotContain(RemoteDeletionNode.path(second));

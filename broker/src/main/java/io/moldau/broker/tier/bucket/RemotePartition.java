@@ -92,7 +92,8 @@ public record RemotePartition(Bucket bucket, String directory) {
     /** All segments of the partition, oldest first. */
     public CompletableFuture<List<RemoteSegment>> allSegments(Manifest manifest) {
         return segmentsOf(manifest.pages())
-                .thenApply(older -> Stream.concat(older.stream(), manifest.segments().stream()).toList());
+                .thenApply(older -> Stream.concat(older.stream(), manifest.segments().stream())
+                        .toList());
     }
 
     /** Stores the page of consecutive segments, at least one. It counts once a manifest lists it. */

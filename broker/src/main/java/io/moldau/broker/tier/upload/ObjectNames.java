@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
  * lacks it is the proof that none will ever list it.
  */
 final class ObjectNames {
-    private static final Pattern NAME = Pattern.compile("(?:\\d{20}|page)-g(\\d{1,18})-[0-9a-f]{16}"
-            + "\\.(?:log|index|timeindex|txnindex|snapshot|json)");
+    private static final Pattern NAME = Pattern.compile(
+            "(?:\\d{20}|page)-g(\\d{1,18})-[0-9a-f]{16}" + "\\.(?:log|index|timeindex|txnindex|snapshot|json)");
 
     private ObjectNames() {}
 

@@ -20,7 +20,9 @@ public record UploadLag(int segments, long bytes) {
         long uploaded = log.tier().uploadedEnd() == LogTier.UNKNOWN && known != null
                 ? known.endOffset()
                 : log.tier().uploadedEnd();
-        List<Sealed> pending = log.integrity().sealed(OffsetRange.ALL.from(uploaded)).toList();
-        return new UploadLag(pending.size(), pending.stream().mapToLong(Sealed::sizeInBytes).sum());
+        List<Sealed> pending =
+                log.integrity().sealed(OffsetRange.ALL.from(uploaded)).toList();
+        return new UploadLag(
+                pending.size(), pending.stream().mapToLong(Sealed::sizeInBytes).sum());
     }
 }

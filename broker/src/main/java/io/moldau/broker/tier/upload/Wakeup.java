@@ -1,6 +1,5 @@
 package io.moldau.broker.tier.upload;
 
-import com.codahale.metrics.Timer;
 import io.moldau.broker.tier.TieredReplica;
 import io.moldau.protocol.runtime.Loop;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +18,8 @@ final class Wakeup {
         if (timer != null) {
             timer.cancel();
         }
-        timer = delayMs < replica.ports().config().get().intervalMs() ? replica.loop().schedule(delayMs, replica::work) : null;
+        timer = delayMs < replica.ports().config().get().intervalMs()
+                ? replica.loop().schedule(delayMs, replica::work)
+                : null;
     }
 }

@@ -123,6 +123,7 @@ class AccessTest {
     void nothingIsCheckedOutsideOfTheTable() {
         assertThatThrownBy(() -> access().allows(Permission.WRITE_TOPIC, "t"))
                 .isInstanceOf(IllegalStateException.class);
-        assertThatThrownBy(() -> ApiPermissions.of(ApiKey.STREAMS_GROUP_HEARTBEAT)).hasMessageContaining("no row");
+        assertThatThrownBy(() -> ApiPermissions.of(ApiKey.STREAMS_GROUP_HEARTBEAT))
+                .hasMessageContaining("no row");
     }
 }

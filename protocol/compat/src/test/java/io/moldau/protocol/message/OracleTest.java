@@ -20,7 +20,15 @@ class OracleTest {
     private static final int FIRST_OWN_KEY = 1_000;
 
     /** Data that Moldau alone stores. */
-    private static final Set<String> OWN_DATA = Set.of("BrokerInventory", "MetadataBackup", "ShareEpochKey", "ShareEpochValue", "ShareMemberKey", "ShareMemberValue", "ShareStateKey", "ShareStateValue");
+    private static final Set<String> OWN_DATA = Set.of(
+            "BrokerInventory",
+            "MetadataBackup",
+            "ShareEpochKey",
+            "ShareEpochValue",
+            "ShareMemberKey",
+            "ShareMemberValue",
+            "ShareStateKey",
+            "ShareStateValue");
 
     /** Kafka 3.9's coordinator lacks these; GroupScriptsIT lets Kafka 4.3.1 decode them. */
     private static final String NEWER_DATA = "ConsumerGroupRegularExpression";
