@@ -61,6 +61,9 @@ class JmxIT {
                     "Kafka's clients inside of the broker"),
             Map.entry(".*request=DescribeQuorum", "Kafka offers it with KRaft only"),
             Map.entry(".*type=group-coordinator-metrics,(protocol|state)=.*", "Kafka 4 counts the groups by type"),
+            Map.entry(
+                    ".*type=(Share(GroupMetrics|SessionCache)|BrokerTopicMetrics,name=(Total|Failed)Share).*",
+                    "Kafka 4 has share groups"),
             Map.entry("kafka.log:type=LogAudit,.*", "Kafka has no audit"),
             Map.entry(".*type=kafka-metrics-count", "counts the MBeans of a library"),
             Map.entry(".*type=socket-server-metrics,clientSoftwareName=.*", "the versions of clients are not counted"),

@@ -128,9 +128,10 @@ class VersionsIT {
     private static List<String> offer(BrokerFixture broker) throws IOException {
         List<String> offer = new ArrayList<>();
         ((ApiVersionsResponseData) ask(broker, 0, new ApiVersionsRequestData()).data())
-                .apiKeys()
-                .forEach(api -> IntStream.rangeClosed(api.minVersion(), api.maxVersion())
-                        .forEach(version -> offer.add(ApiKeys.forId(api.apiKey()).name + " " + version)));
+                .apiKeys().stream()
+                        .filter(api -> ApiKeys.hasId(api.apiKey()))
+                        .forEach(api -> IntStream.rangeClosed(api.minVersion(), api.maxVersion())
+                                .forEach(version -> offer.add(ApiKeys.forId(api.apiKey()).name + " " + version)));
         return offer;
     }
 

@@ -248,8 +248,15 @@ class ProofStoriesTest {
     @Test
     void theRetentionOfABackupWaitsForItsConfirmation() {
         startWith(3, 3, Map.of());
+        world.runUntil(
+                () -> world.brokers().stream()
+                        .allMatch(node ->
+                                Objects.requireNonNull(node.broker()).image().topic(TOPIC) != null),
+                30_000,
+                "the topic on every broker");
         world.operator().configure(TOPIC, "retention.ms", "1");
         awaitOperator();
+        assertThat(world.store().settings(TOPIC)).containsEntry("retention.ms", "1");
         var backup = world.storeMistakes().backUp();
         world.operator().configure(TOPIC, "retention.ms", "-1");
         awaitOperator();

@@ -83,6 +83,7 @@ record ToolOutput(List<String> lines, int exitCode) {
                                 ".*(admin-client-network-thread exited|DisconnectException)") // as the tool ends
                         && !line.contains("ERROR Reconfiguration failed") // Log4j 2 has no settings here
                         && !line.matches("(2> )?(java|Caused by).*GroupIdNotFoundException: the group .*")
+                        && !line.matches("\\tUNKNOWN\\(9[0-2]\\).*") // the APIs for the offsets of share groups
                         && !line.matches(OTHER_DEFAULTS))
                 .map(ToolOutput::normalised);
         Step step = Step.of(result.step());
