@@ -20,6 +20,8 @@ import io.moldau.sim.client.SimShareMember;
 import io.moldau.sim.client.SimTransactions;
 import io.moldau.sim.client.SimWriter;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -308,12 +310,23 @@ final class ShareSimulation implements Run {
     /** By partition, the offsets of the records that the group has to finish: those that compaction has left. */
     private List<SortedSet<Long>> readRecords() {
         List<SortedSet<Long>> offsets = List.of(new TreeSet<>(), new TreeSet<>());
+        Map<String, Long> lastOfKey = new HashMap<>();
         SimReader reader = world.reader(
                 TOPIC,
                 PARTITIONS,
                 Map.of("isolation.level", readCommitted ? "read_committed" : "read_uncommitted"),
                 ReadRules.Gaps.OF_TRANSACTIONS,
-                (pass, record) -> offsets.get(record.partition().partition()).add(record.offset()));
+                (pass, record) -> {
+                    int partition = record.partition().partition();
+                    offsets.get(partition).add(record.offset());
+                    Long replaced = source == Source.COMPACTED
+                            ? lastOfKey.put(partition + " " + Arrays.toString(record.key()), record.offset())
+                            : null;
+                    // Replicas compact at their own pace: an earlier leader may have lacked a record that this one has.
+                    if (replaced != null && replaced < record.offset()) {
+                        offsets.get(partition).remove(replaced);
+                    }
+                });
         long visible = transactions == null
                 ? -1
                 : IntStream.range(0, transactions.count())
