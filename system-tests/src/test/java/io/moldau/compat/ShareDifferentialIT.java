@@ -447,7 +447,7 @@ class ShareDifferentialIT {
                     side -> acknowledgementOf(side.topic, partition, "b", 2, batch(0, 0, ACCEPT))
                             .build());
         }
-        // Nobody has fetched from the partition.
+        // No member has fetched from the partition.
         acknowledge("b", 3, batch(0, 0, ACCEPT));
         fetch("c", 0, request -> request.topics(List.of()));
         fetch("d", 0, request -> request.groupId("none").maxWaitMs(5_000));

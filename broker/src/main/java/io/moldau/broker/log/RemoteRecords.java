@@ -52,7 +52,7 @@ public interface RemoteRecords {
     String failure();
 
     /**
-     * Why readers wait in vain for an offset, whatever other reads do; null once it has come, or nobody asks any more.
+     * Why readers wait in vain for an offset, whatever other reads do; null once it has come, or no reader asks any more.
      */
     @Nullable
     String obstacle();

@@ -27,7 +27,7 @@ public final class Attachment {
 
     long askedMs;
 
-    /** Present while it waits, and until it has been told that its turn has come. */
+    /** Present while it waits, and until it is notified that its turn has come. */
     @Nullable
     Runnable wake;
 

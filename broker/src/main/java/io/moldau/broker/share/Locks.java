@@ -22,7 +22,7 @@ final class Locks {
      *
      * @param floor offsets below it are no longer in the log
      * @param sentEnd exclusive: no member has seen an offset from there on
-     * @param mayRepeat whether it may say again what it has said, because it was told that the write had failed
+     * @param mayRepeat whether the member may repeat an acknowledgement, because its response said that the write had failed
      * @throws ApiException with the error for the member
      */
     void check(

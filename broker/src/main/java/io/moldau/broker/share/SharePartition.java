@@ -148,7 +148,7 @@ final class SharePartition {
         return !ended;
     }
 
-    /** What members are told of its end; NONE if they just go on with the next share partition. */
+    /** The error that members get at its end; NONE if they just go on with the next share partition. */
     ErrorCode failure() {
         return failure;
     }
@@ -327,16 +327,16 @@ final class SharePartition {
         }
         ended = true;
         boolean fenced = cause == ErrorCode.FENCED_LEADER_EPOCH || cause == ErrorCode.FENCED_STATE_EPOCH;
-        ErrorCode told = fenced ? ErrorCode.NOT_LEADER_OR_FOLLOWER : cause;
+        ErrorCode reported = fenced ? ErrorCode.NOT_LEADER_OR_FOLLOWER : cause;
         // The next share partition finds out by itself whether this replica leads, and reads the state again.
         boolean goesOn = cause == ErrorCode.NOT_LEADER_OR_FOLLOWER || (fenced && delivery != null);
-        failure = goesOn ? ErrorCode.NONE : told;
+        failure = goesOn ? ErrorCode.NONE : reported;
         onEnd.run();
         cancelTimer();
         reader.close();
         turns.wakeAll();
         if (delivery != null) {
-            delivery.writer().close(told);
+            delivery.writer().close(reported);
         }
     }
 

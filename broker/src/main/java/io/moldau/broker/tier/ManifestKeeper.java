@@ -103,7 +103,7 @@ public final class ManifestKeeper {
         return null;
     }
 
-    /** Like {@link #write}, whoever has written the known manifest. */
+    /** Like {@link #write}, also over the manifest of another cluster or a later leader. */
     public CompletableFuture<Manifest> takeOver(Manifest changed) {
         int epoch = leaderEpoch();
         if (epoch == NO_CLAIM) {

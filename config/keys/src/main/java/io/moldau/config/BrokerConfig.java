@@ -120,7 +120,7 @@ public record BrokerConfig(
         return both;
     }
 
-    /** Whoever turns tiered storage on wants its feature; a level that is stored for all brokers still overrules this. */
+    /** An operator who turns tiered storage on wants its feature; a level that is stored for all brokers still overrules this. */
     private static Map<String, String> withRemoteLevel(Map<String, String> properties) {
         Map<String, String> all = new TreeMap<>(properties);
         if (KeyTable.broker().get(RemoteConfig.ENABLE).findIn(properties) instanceof Boolean isOn && isOn) {

@@ -54,7 +54,7 @@ record ClusterShareGroups(RequestRouter router) implements ShareGroupAdmin {
         }
         for (var topic : group.topics()) {
             for (var each : topic.partitions()) {
-                // An error beside a start offset means that the leader has not told the end of its log.
+                // An error beside a start offset means that the leader has not reported the end of its log.
                 if (each.startOffset() >= 0) {
                     offsets.put(
                             new TopicPartition(topic.topicName(), each.partitionIndex()),

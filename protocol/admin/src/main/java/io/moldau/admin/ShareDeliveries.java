@@ -18,7 +18,7 @@ public record ShareDeliveries(
      *     {@code available} until it is delivered again, and {@code acknowledged} or {@code archived} until that is
      *     stored
      * @param deliveryCount how often it was delivered
-     * @param memberId who holds it; null if nobody does
+     * @param memberId who holds it; null if no member does
      * @param forMs how long it has been in this state
      * @param leftMs what is left of its lock or its back-off; null without one
      */

@@ -52,7 +52,7 @@ public final class ShareOffsets {
      */
     public record Reset(String topic, Uuid topicId, int partition, long startOffset) {}
 
-    /** Replies with the states of a group, also of the assigned partitions that nobody has fetched; none if it is unknown. */
+    /** Replies with the states of a group, also of the assigned partitions that no member has fetched; none if it is unknown. */
     public void describe(String id, BiConsumer<SortedMap<SharePartitionKey, StoredShareState>, ErrorCode> reply) {
         context.loop().assertOnLoop();
         SortedMap<SharePartitionKey, StoredShareState> states =

@@ -156,7 +156,7 @@ public final class ShareStates {
         return StateReply.WRITTEN;
     }
 
-    /** A state that nobody has read. Its epoch is random, because no counter outlives the deletion of a group. */
+    /** A state that no leader has read. Its epoch is random, because no counter outlives the deletion of a group. */
     static StoredShareState fresh(ShardContext context, String topic, int leaderEpoch, long startOffset) {
         long nowMs = context.clock().wallMs();
         long stateEpoch = (context.random().nextLong() + nowMs) & Long.MAX_VALUE;

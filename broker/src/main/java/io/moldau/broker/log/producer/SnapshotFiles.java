@@ -93,7 +93,7 @@ public final class SnapshotFiles {
         return file;
     }
 
-    /** Counts a snapshot whose file somebody else has put into the directory. */
+    /** Counts a snapshot whose file another class has put into the directory. */
     public void adopt(long offset) {
         offsets.add(offset);
     }

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * Reads the records of one replica that only the bucket has. On the partition's loop.
  *
  * <p>The first read of a chunk requests what follows it, also in later segments: one chunk at first, twice as much
- * whenever the reader is close behind the downloads, and half as much when it is not. A failure is tried again after a pause, if somebody still reads.
+ * whenever the reader is close behind the downloads, and half as much when it is not. A failure is tried again after a pause, if a reader still waits.
  */
 final class RemoteReader implements RemoteRecords {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteReader.class);

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tells a new bucket from the empty directory that a volume leaves behind when it is not mounted. The first write marks
- * the bucket, and whoever has seen the mark insists on it. Safe from any thread.
+ * the bucket, and a broker that has seen the mark insists on it. Safe from any thread.
  */
 final class BucketRoot {
     private static final Logger LOG = LoggerFactory.getLogger(BucketRoot.class);

@@ -56,7 +56,7 @@ public final class Lane implements AutoCloseable {
 
     /**
      * A lane that moves records. The threads for S3 compute much, and leave the processor to the loops, where producers
-     * wait. Those for a directory do not: lowering a priority starts a process, and an embedded broker starts none.
+     * wait. Those for a directory do not: lowering a priority starts a process, whose reaper would outlive an embedded broker.
      */
     static Lane ofTransfers(StoreConfig store, String name, int size) {
         ThreadFactory workers = store.s3() == null ? daemons(name) : ThreadPriority.low(daemons(name));

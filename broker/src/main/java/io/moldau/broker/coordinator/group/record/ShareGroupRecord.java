@@ -10,6 +10,6 @@ public sealed interface ShareGroupRecord extends GroupRecord {
     /** The group's epoch, which grows when members, subscriptions or topics change, and that of its last assignment. */
     record Epochs(String group, @Nullable ShareEpochValue value) implements ShareGroupRecord {}
 
-    /** A member, with its topics in order and the partitions of which it has been told. */
+    /** A member, with its topics in order and the partitions that it has received. */
     record Member(String group, String member, @Nullable ShareMemberValue value) implements ShareGroupRecord {}
 }

@@ -43,8 +43,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One share group that has members. Two members may fetch from one partition, so nobody waits for another to give one
- * up, and the targets are only in memory: the next coordinator derives them from what the members have been told. Each
+ * One share group that has members. Two members may fetch from one partition, so none waits for another to give one
+ * up, and the targets are only in memory: the next coordinator derives them from what the members have received. Each
  * change is a write to the log, which throws {@link ApiException} if the log refuses it, and leaves a state from which
  * the next heartbeat continues.
  */
@@ -214,7 +214,7 @@ final class ShareGroup implements Group {
         pausedUntilMs = context.nowMs() + Math.max(work / ASSIGNED_PER_MS, settings.assignmentIntervalMs());
     }
 
-    /** Whether a member has been told something else in this epoch. */
+    /** Whether a member has received another assignment in this epoch. */
     private boolean contradicts(String memberId, Set<PartitionId> target) {
         ShareMemberValue member = Objects.requireNonNull(stored.members().get(memberId));
         return member.epoch() == epoch() && !partitionsOf(member).equals(target);
@@ -318,7 +318,7 @@ final class ShareGroup implements Group {
         }
     }
 
-    /** Members tend to go one after another, and each leaves partitions from which nobody may fetch. */
+    /** Members tend to go one after another, and each leaves partitions from which no member may fetch. */
     private void remove(String memberId, String reason) {
         raiseEpoch(List.of(new Member(id, memberId, null)), "removes member " + LogSafe.safe(memberId) + ": " + reason);
         liveness.forget(memberId);
