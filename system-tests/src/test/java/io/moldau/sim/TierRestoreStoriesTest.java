@@ -235,8 +235,8 @@ class TierRestoreStoriesTest {
         assertThat(restore(next, order()).errorMessage()).contains("turned off");
 
         next.bucket().put(key, "{".getBytes(UTF_8));
-        assertThat(describe(next).problem()).contains("topic.json cannot be read");
-        assertThat(restore(next, order()).errorMessage()).contains("topic.json cannot be read");
+        assertThat(describe(next).problem()).contains("topic.json is damaged");
+        assertThat(restore(next, order()).errorMessage()).contains("topic.json is damaged");
 
         next.bucket().put(key, file.getBytes(UTF_8));
         next.operator().createTopic(TOPIC, 1, 1, Map.of());

@@ -130,7 +130,7 @@ public final class TieredReplica implements RemoteLog {
                 return CompletableFuture.completedFuture(null);
             }
             return objects.segmentAt(manifest, manifest.endOffset() - 1)
-                    .thenCompose(last -> objects.read(objects.key(Objects.requireNonNull(last), SegmentFiles.SNAPSHOT)))
+                    .thenCompose(last -> objects.read(Objects.requireNonNull(last), SegmentFiles.SNAPSHOT))
                     .thenApply(snapshot -> new Tail(
                             manifest.startOffset(),
                             manifest.endOffset(),

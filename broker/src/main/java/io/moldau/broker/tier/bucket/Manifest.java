@@ -3,6 +3,7 @@ package io.moldau.broker.tier.bucket;
 import io.moldau.broker.log.checkpoint.EpochStart;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * What a bucket has of one partition. The leader replaces it with a conditional write; a segment counts from the moment
@@ -24,6 +25,7 @@ import java.util.List;
  * @param setAside segments that are no part of the partition; no reader gets them
  * @param releasing whether a leader may be about to drop all segments, because tiering is off. They can be read, but no
  *     replica may begin to rely on them
+ * @param era of the bucket's writer, in which a leader has last compared the segments with its log
  */
 public record Manifest(
         int version,
@@ -37,7 +39,8 @@ public record Manifest(
         List<ManifestPage> pages,
         List<RemoteSegment> segments,
         List<SetAside> setAside,
-        boolean releasing) {
+        boolean releasing,
+        @Added("0") int era) {
 
     public static final int VERSION = 1;
 
@@ -51,6 +54,36 @@ public record Manifest(
      * @param epochs the leader epochs of their records, and of those before them
      */
     public record SetAside(long sinceMs, List<EpochStart> epochs, ManifestPage page) {}
+
+    /** With the fields of release 0.7.0. */
+    public Manifest(
+            int version,
+            String kind,
+            String clusterId,
+            long generation,
+            int leaderEpoch,
+            long startOffset,
+            long endOffset,
+            List<EpochStart> epochs,
+            List<ManifestPage> pages,
+            List<RemoteSegment> segments,
+            List<SetAside> setAside,
+            boolean releasing) {
+        this(
+                version,
+                kind,
+                clusterId,
+                generation,
+                leaderEpoch,
+                startOffset,
+                endOffset,
+                epochs,
+                pages,
+                segments,
+                setAside,
+                releasing,
+                0);
+    }
 
     /** With nothing set aside. */
     public Manifest(
@@ -86,19 +119,11 @@ public record Manifest(
 
     /** The same content in the next generation. */
     public Manifest next(String writerClusterId, int writerEpoch) {
-        return new Manifest(
-                VERSION,
-                kind,
-                writerClusterId,
-                generation + 1,
-                writerEpoch,
-                startOffset,
-                endOffset,
-                epochs,
-                pages,
-                segments,
-                setAside,
-                releasing);
+        return with(copy -> {
+            copy.clusterId = writerClusterId;
+            copy.generation++;
+            copy.leaderEpoch = writerEpoch;
+        });
     }
 
     /**
@@ -116,67 +141,68 @@ public record Manifest(
                 within.add(new EpochStart(each.epoch(), Math.max(start, each.startOffset())));
             }
         }
-        return new Manifest(
-                version,
-                kind,
-                clusterId,
-                generation,
-                leaderEpoch,
-                start,
-                end,
-                List.copyOf(within),
-                pages,
-                segments,
-                setAside,
-                releasing);
+        return with(copy -> {
+            copy.startOffset = start;
+            copy.endOffset = end;
+            copy.epochs = List.copyOf(within);
+        });
     }
 
     public Manifest withSegments(List<ManifestPage> older, List<RemoteSegment> latest) {
-        return new Manifest(
-                version,
-                kind,
-                clusterId,
-                generation,
-                leaderEpoch,
-                startOffset,
-                endOffset,
-                epochs,
-                List.copyOf(older),
-                List.copyOf(latest),
-                setAside,
-                releasing);
+        return with(copy -> {
+            copy.pages = List.copyOf(older);
+            copy.segments = List.copyOf(latest);
+        });
     }
 
     public Manifest withSetAside(List<SetAside> all) {
-        return new Manifest(
-                version,
-                kind,
-                clusterId,
-                generation,
-                leaderEpoch,
-                startOffset,
-                endOffset,
-                epochs,
-                pages,
-                segments,
-                List.copyOf(all),
-                releasing);
+        return with(copy -> copy.setAside = List.copyOf(all));
     }
 
     public Manifest withReleasing(boolean value) {
-        return new Manifest(
-                version,
-                kind,
-                clusterId,
-                generation,
-                leaderEpoch,
-                startOffset,
-                endOffset,
-                epochs,
-                pages,
-                segments,
-                setAside,
-                value);
+        return with(copy -> copy.releasing = value);
+    }
+
+    public Manifest withEra(int value) {
+        return with(copy -> copy.era = value);
+    }
+
+    private Manifest with(Consumer<Copy> change) {
+        var copy = new Copy();
+        change.accept(copy);
+        return copy.toManifest();
+    }
+
+    /** The fields of a manifest that is about to differ from this one. */
+    private final class Copy {
+        String clusterId = clusterId();
+        long generation = generation();
+        int leaderEpoch = leaderEpoch();
+        long startOffset = startOffset();
+        long endOffset = endOffset();
+        List<EpochStart> epochs = epochs();
+        List<ManifestPage> pages = pages();
+        List<RemoteSegment> segments = segments();
+        List<SetAside> setAside = setAside();
+        boolean releasing = releasing();
+        int era = era();
+
+        Manifest toManifest() {
+            return new Manifest(
+                    version,
+                    kind,
+                    clusterId,
+                    generation,
+                    leaderEpoch,
+                    startOffset,
+                    endOffset,
+                    epochs,
+                    pages,
+                    segments,
+                    setAside,
+                    releasing,
+                    era);
+        }
     }
 
     /** The bytes of the records in all segments. */

@@ -1,11 +1,15 @@
 package io.moldau.broker.tier.bucket;
 
+import io.moldau.broker.log.segment.AbortedTransaction;
 import io.moldau.broker.log.segment.SegmentFiles;
+import io.moldau.broker.log.segment.TransactionIndex;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +61,49 @@ public record RemotePartition(Bucket bucket, String directory) {
                         : CompletableFuture.completedFuture(found.bytes()));
     }
 
+    /**
+     * Reads a small object of a segment. Fails with a {@link FileNotFoundException} if there is none, and with a {@link
+     * DamagedObjectException} if its checksum is wrong.
+     */
+    public CompletableFuture<byte[]> read(RemoteSegment segment, String suffix) {
+        String key = key(segment, suffix);
+        return read(key)
+                .thenCompose(bytes -> segment.matches(suffix, bytes)
+                        ? CompletableFuture.completedFuture(bytes)
+                        : CompletableFuture.failedFuture(new DamagedObjectException(key, "its checksum is wrong")));
+    }
+
+    /** Like {@link #read(RemoteSegment, String)}, for a reader that can do without: empty if it is missing or damaged. */
+    public CompletableFuture<Optional<byte[]>> readIfIntact(RemoteSegment segment, String suffix) {
+        return bucket.call(store -> store.get(key(segment, suffix)))
+                .thenApply(found -> Optional.ofNullable(found)
+                        .map(ObjectStore.Content::bytes)
+                        .filter(bytes -> segment.matches(suffix, bytes)));
+    }
+
+    /** The aborted transactions that have records or their marker in a segment. Fails as {@link #read(RemoteSegment, String)}. */
+    public CompletableFuture<List<AbortedTransaction>> abortedIn(RemoteSegment segment) {
+        if (segment.aborted() == 0) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        return read(segment, SegmentFiles.TXN_INDEX).thenCompose(bytes -> {
+            List<AbortedTransaction> all = TransactionIndex.parse(ByteBuffer.wrap(bytes));
+            return all != null
+                            && all.size() == segment.aborted()
+                            && all.stream().allMatch(each -> touches(each, segment))
+                    ? CompletableFuture.completedFuture(all)
+                    : CompletableFuture.failedFuture(new DamagedObjectException(
+                            key(segment, SegmentFiles.TXN_INDEX),
+                            "it does not have the " + segment.aborted() + " aborted transactions of its segment"));
+        });
+    }
+
+    private static boolean touches(AbortedTransaction aborted, RemoteSegment segment) {
+        return aborted.firstOffset() >= 0
+                && aborted.firstOffset() < Math.min(aborted.lastOffset(), segment.endOffset())
+                && aborted.lastOffset() >= segment.baseOffset();
+    }
+
     public CompletableFuture<List<RemoteSegment>> segmentsOf(ManifestPage page) {
         String key = key(page.name());
         return read(key)
@@ -104,8 +151,7 @@ public record RemotePartition(Bucket bucket, String directory) {
 
     /** The keys of all objects of a segment. */
     public List<String> keysOf(RemoteSegment segment) {
-        return Stream.concat(SegmentFiles.SEGMENT_SUFFIXES.stream(), Stream.of(SegmentFiles.SNAPSHOT))
-                .filter(suffix -> segment.aborted() > 0 || !suffix.equals(SegmentFiles.TXN_INDEX))
+        return Stream.concat(Stream.of(SegmentFiles.LOG), segment.smallSuffixes().stream())
                 .map(suffix -> key(segment, suffix))
                 .toList();
     }

@@ -133,10 +133,7 @@ final class Catalog {
     }
 
     private CompletableFuture<SegmentMap> readMap(RemoteSegment segment) {
-        String abortedKey = objects.key(segment, SegmentFiles.TXN_INDEX);
-        CompletableFuture<List<AbortedTransaction>> aborted = segment.aborted() == 0
-                ? CompletableFuture.completedFuture(List.of())
-                : objects.read(abortedKey).thenApply(bytes -> SegmentMap.parseAborted(abortedKey, bytes, segment));
+        CompletableFuture<List<AbortedTransaction>> aborted = objects.abortedIn(segment);
         return index(segment, SegmentFiles.OFFSET_INDEX)
                 .thenCombine(
                         aborted,
@@ -144,13 +141,11 @@ final class Catalog {
                                 objects.key(segment, SegmentFiles.LOG), segment, index, transactions, chunkBytes));
     }
 
-    /** An index is a hint. It counts as empty if it is missing, or if the segment is one chunk anyway. */
+    /** An index is a hint. It counts as empty if it is missing or damaged, or if the segment is one chunk anyway. */
     CompletableFuture<ByteBuffer> index(RemoteSegment segment, String suffix) {
         if (segment.sizeInBytes() <= SegmentMap.largestChunk(chunkBytes)) {
             return CompletableFuture.completedFuture(ByteBuffer.allocate(0));
         }
-        return objects.bucket()
-                .call(store -> store.get(objects.key(segment, suffix)))
-                .thenApply(found -> found == null ? ByteBuffer.allocate(0) : ByteBuffer.wrap(found.bytes()));
+        return objects.readIfIntact(segment, suffix).thenApply(found -> ByteBuffer.wrap(found.orElse(new byte[0])));
     }
 }

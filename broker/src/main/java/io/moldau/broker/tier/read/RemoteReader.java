@@ -5,6 +5,7 @@ import io.moldau.broker.log.RemoteRecords;
 import io.moldau.broker.log.TimestampedOffset;
 import io.moldau.broker.log.segment.CorruptSegmentException;
 import io.moldau.broker.log.segment.LogSlice;
+import io.moldau.broker.tier.bucket.DamagedObjectException;
 import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.RemoteSegment;
 import io.moldau.protocol.api.ApiException;
@@ -181,7 +182,7 @@ final class RemoteReader implements RemoteRecords {
     /** Counts and logs a failure, and returns the error for clients. */
     private ApiException note(Throwable error) {
         Throwable cause = causeOf(error);
-        boolean isDamage = cause instanceof CorruptSegmentException;
+        boolean isDamage = cause instanceof CorruptSegmentException || cause instanceof DamagedObjectException;
         if (cause instanceof RuntimeException defect && !isDamage && !(cause instanceof ApiException)) {
             loop.onContained("reading " + log.partition() + " from the bucket", defect);
         }

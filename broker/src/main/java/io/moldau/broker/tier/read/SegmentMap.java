@@ -1,10 +1,8 @@
 package io.moldau.broker.tier.read;
 
 import io.moldau.broker.log.segment.AbortedTransaction;
-import io.moldau.broker.log.segment.CorruptSegmentException;
 import io.moldau.broker.tier.bucket.RemoteSegment;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -16,7 +14,6 @@ final class SegmentMap {
     static final long NO_ANCHOR = -1;
 
     private static final int INDEX_ENTRY_BYTES = 8;
-    private static final int ABORTED_ENTRY_BYTES = 34;
 
     /** The heap of an aborted transaction in a list. */
     static final int ABORTED_HEAP_BYTES = 56;
@@ -77,27 +74,6 @@ final class SegmentMap {
             position = index.getInt(at + Integer.BYTES);
         }
         return position < segment.sizeInBytes() && segment.baseOffset() + offset < segment.endOffset();
-    }
-
-    /** Throws a {@link CorruptSegmentException} unless these can be the aborted transactions of the segment. */
-    static List<AbortedTransaction> parseAborted(String key, byte[] bytes, RemoteSegment segment) {
-        if (bytes.length != (long) segment.aborted() * ABORTED_ENTRY_BYTES) {
-            throw new CorruptSegmentException(key, 0, "it does not have " + segment.aborted() + " entries");
-        }
-        List<AbortedTransaction> all = new ArrayList<>(segment.aborted());
-        for (ByteBuffer in = ByteBuffer.wrap(bytes); in.hasRemaining(); ) {
-            short version = in.getShort();
-            var each = new AbortedTransaction(in.getLong(), in.getLong(), in.getLong(), in.getLong());
-            if (version != 0
-                    || each.firstOffset() < 0
-                    || each.firstOffset() >= Math.min(each.lastOffset(), segment.endOffset())
-                    || each.lastOffset() < segment.baseOffset()) {
-                throw new CorruptSegmentException(
-                        key, in.position() - ABORTED_ENTRY_BYTES, "no aborted transaction of this segment");
-            }
-            all.add(each);
-        }
-        return all;
     }
 
     /** Of the object with the batches. */

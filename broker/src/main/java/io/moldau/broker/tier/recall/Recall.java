@@ -8,12 +8,11 @@ import io.moldau.broker.log.Log;
 import io.moldau.broker.log.SegmentReturn;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.disk.DiskFullException;
-import io.moldau.broker.log.segment.AbortedTransaction;
 import io.moldau.broker.log.segment.SegmentFiles;
-import io.moldau.broker.log.segment.TransactionIndex;
 import io.moldau.broker.partition.Role;
 import io.moldau.broker.tier.Duty;
 import io.moldau.broker.tier.TieredReplica;
+import io.moldau.broker.tier.bucket.DamagedObjectException;
 import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.ManifestPage;
 import io.moldau.broker.tier.bucket.RemotePartition;
@@ -216,7 +215,7 @@ public final class Recall implements Duty {
 
     private CompletableFuture<SegmentReturn.Source> describe(Manifest manifest, RemoteSegment segment) {
         RemotePartition objects = replica.objects();
-        return abortedIn(segment)
+        return objects.abortedIn(segment)
                 .thenCompose(aborted -> producersBefore(manifest, segment)
                         .thenApply(producers -> new SegmentReturn.Source(
                                 objects.key(segment, SegmentFiles.LOG),
@@ -228,29 +227,14 @@ public final class Recall implements Duty {
                                 producers.orElse(null))));
     }
 
-    private CompletableFuture<List<AbortedTransaction>> abortedIn(RemoteSegment segment) {
-        if (segment.aborted() == 0) {
-            return completedFuture(List.of());
-        }
-        String key = replica.objects().key(segment, SegmentFiles.TXN_INDEX);
-        return replica.objects().read(key).thenCompose(bytes -> {
-            List<AbortedTransaction> aborted = TransactionIndex.parse(ByteBuffer.wrap(bytes));
-            return aborted == null || aborted.size() != segment.aborted()
-                    ? failedFuture(new SegmentReturn.MismatchException(key + " is damaged"))
-                    : completedFuture(aborted);
-        });
-    }
-
     /** A log has a snapshot where each segment begins: repairs, truncations and later uploads start from them. */
     private CompletableFuture<Optional<ByteBuffer>> producersBefore(Manifest manifest, RemoteSegment segment) {
         RemotePartition objects = replica.objects();
         return objects.segmentAt(manifest, segment.baseOffset() - 1)
                 .thenCompose(before -> before == null || before.endOffset() != segment.baseOffset()
                         ? completedFuture(Optional.empty())
-                        : objects.bucket()
-                                .call(store -> store.get(objects.key(before, SegmentFiles.SNAPSHOT)))
-                                .thenApply(found ->
-                                        Optional.ofNullable(found).map(content -> ByteBuffer.wrap(content.bytes()))));
+                        : objects.readIfIntact(before, SegmentFiles.SNAPSHOT)
+                                .thenApply(found -> found.map(ByteBuffer::wrap)));
     }
 
     private CompletableFuture<Boolean> fetch(long border, RemoteSegment segment, SegmentReturn.Source source) {
@@ -273,6 +257,7 @@ public final class Recall implements Duty {
         job.waits(String.valueOf(cause.getMessage()));
         boolean isMiss = cause instanceof FileNotFoundException
                 || cause instanceof EOFException
+                || cause instanceof DamagedObjectException
                 || cause instanceof SegmentReturn.MismatchException;
         if (isMiss
                 && ++misses >= MAX_MISSES

@@ -181,18 +181,10 @@ final class SegmentCopy {
 
     /** They stay aborted even if the log has lost their markers. */
     private CompletableFuture<List<AbortedTransaction>> abortedOf(RemoteSegment segment, long endOffset) {
-        if (segment.aborted() == 0) {
-            return completedFuture(List.of());
-        }
-        return objects.read(objects.key(segment, SegmentFiles.TXN_INDEX)).thenApply(bytes -> {
-            List<AbortedTransaction> all = new ArrayList<>();
-            for (ByteBuffer in = ByteBuffer.wrap(bytes); in.hasRemaining(); ) {
-                in.position(in.position() + Short.BYTES);
-                all.add(new AbortedTransaction(in.getLong(), in.getLong(), in.getLong(), in.getLong()));
-            }
-            all.removeIf(each -> each.firstOffset() >= endOffset);
-            return all;
-        });
+        return objects.abortedIn(segment)
+                .thenApply(all -> all.stream()
+                        .filter(each -> each.firstOffset() < endOffset)
+                        .toList());
     }
 
     /** Blocks; null if the file is missing or damaged. */
@@ -221,8 +213,10 @@ final class SegmentCopy {
     private CompletableFuture<ProducerStates> producersAt(long offset) {
         return objects.segmentAt(basis, offset - 1)
                 .thenCompose(before -> before != null && before.endOffset() == offset
-                        ? objects.read(objects.key(before, SegmentFiles.SNAPSHOT))
-                                .thenApply(Optional::of)
+                        ? objects.readIfIntact(before, SegmentFiles.SNAPSHOT)
+                        : completedFuture(Optional.<byte[]>empty()))
+                .thenCompose(stored -> stored.isPresent()
+                        ? completedFuture(stored)
                         : inDirectory(() -> Optional.ofNullable(localSnapshot(offset))))
                 .thenApply(snapshot -> {
                     var producers = new ProducerStates(context.services().maxProducers());
@@ -273,21 +267,24 @@ final class SegmentCopy {
 
     /** Completes when all requests have ended, also after a failure: the file is in use until then. */
     private CompletableFuture<RemoteSegment> send(DiskFile file, Source source, SegmentScan scan, byte[] snapshot) {
+        List<byte[]> small = new ArrayList<>(List.of(scan.offsetIndex(), scan.timeIndex(), snapshot));
+        if (!source.aborted().isEmpty()) {
+            small.add(TransactionIndex.format(source.aborted()));
+        }
         RemoteSegment segment = scan.describe(
-                ObjectNames.segment(scan.baseOffset(), basis, replica.ports().random()),
-                source.lastAppendMs(),
-                source.aborted().size());
+                        ObjectNames.segment(
+                                scan.baseOffset(), basis, replica.ports().random()),
+                        source.lastAppendMs(),
+                        source.aborted().size())
+                .withChecksumsOf(small);
         sent = segment;
         String key = objects.key(segment, SegmentFiles.LOG);
-        return CompletableFuture.allOf(
-                        objects.bucket()
-                                .call(store -> store.upload(key, file, source.position(), segment.sizeInBytes())),
-                        put(segment, SegmentFiles.OFFSET_INDEX, scan.offsetIndex()),
-                        put(segment, SegmentFiles.TIME_INDEX, scan.timeIndex()),
-                        put(segment, SegmentFiles.SNAPSHOT, snapshot),
-                        source.aborted().isEmpty()
-                                ? completedFuture(null)
-                                : put(segment, SegmentFiles.TXN_INDEX, TransactionIndex.format(source.aborted())))
+        List<CompletableFuture<Void>> requests = new ArrayList<>();
+        requests.add(objects.bucket().call(store -> store.upload(key, file, source.position(), segment.sizeInBytes())));
+        for (int i = 0; i < small.size(); i++) {
+            requests.add(put(segment, segment.smallSuffixes().get(i), small.get(i)));
+        }
+        return CompletableFuture.allOf(requests.toArray(CompletableFuture<?>[]::new))
                 .thenApply(stored -> segment);
     }
 

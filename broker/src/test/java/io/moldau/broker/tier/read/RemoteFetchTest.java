@@ -9,7 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.log.Batches;
 import io.moldau.broker.log.Messages;
+import io.moldau.broker.log.checkpoint.EpochStart;
 import io.moldau.broker.partition.ReadResult;
+import io.moldau.broker.tier.bucket.BucketJson;
+import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.FetchResponse.PartitionData;
 import io.moldau.protocol.record.ControlRecord;
@@ -18,7 +21,6 @@ import io.moldau.sim.bucket.BucketRequest;
 import io.moldau.sim.bucket.BucketRequest.Kind;
 import io.moldau.sim.bucket.SimObjectStore;
 import io.moldau.sim.disk.SimDisk;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -326,8 +328,8 @@ class RemoteFetchTest {
         tiered(1, 3);
         String key = broker.objects("manifest.json").get(0);
         byte[] own = bucket.bytes(key);
-        String other = new String(own, StandardCharsets.UTF_8).replace("\"epoch\":0", "\"epoch\":4");
-        bucket.put(key, other.getBytes(StandardCharsets.UTF_8));
+        Manifest manifest = BucketJson.read(key, own, Manifest.class, Manifest.VERSION);
+        bucket.put(key, BucketJson.write(manifest.withOffsets(0, 3, List.of(new EpochStart(4, 0)))));
 
         assertWaitsInVain(0);
 
@@ -387,6 +389,21 @@ class RemoteFetchTest {
 
         assertThat(Messages.kinds(ReadingBroker.bytes(first))).containsExactly(format + " none");
         assertThat(offsets(broker.await(fetch(ALL, 1), version).get(0))).containsExactly(2L);
+    }
+
+    @Test
+    void aChangedProducerInTheIndexOfAbortedTransactionsIsDamage() {
+        broker.start(1);
+        broker.append(0, Batches.inTransaction(1, 7, 0, 0));
+        broker.append(0, Batches.marker(ControlRecord.Type.ABORT, 7, 0, 0));
+        broker.roll(0);
+        broker.tier(1);
+        String key = broker.objects(".txnindex").get(0);
+        byte[] damaged = bucket.bytes(key).clone();
+        damaged[9] ^= 4;
+        bucket.put(key, damaged);
+
+        assertThat(error(broker.read(0))).isEqualTo(ErrorCode.CORRUPT_MESSAGE);
     }
 
     @Test
