@@ -6,7 +6,7 @@ public sealed interface StoreOp {
     /** Matches every version. */
     int ANY_VERSION = -1;
 
-    /** The data of a node without data. */
+    /** The data of a node without data. ZooKeeper stores any empty array as null, as Kafka expects. */
     byte[] NO_DATA = {};
 
     /** The node that the operation creates, writes, deletes or checks. */

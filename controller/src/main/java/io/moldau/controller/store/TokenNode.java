@@ -22,8 +22,9 @@ public final class TokenNode {
 
     private TokenNode() {}
 
+    /** In version 1, the only one that Kafka before 3.3 reads, unless the requester is not the owner. */
     public static byte[] encode(DelegationToken token) {
-        ObjectNode root = Json.versioned(VERSION)
+        ObjectNode root = Json.versioned(token.requester().equals(token.owner()) ? 1 : VERSION)
                 .put("tokenId", token.id())
                 .put("owner", StoredNames.encode(token.owner().toString()))
                 .put("tokenRequester", StoredNames.encode(token.requester().toString()))
@@ -59,6 +60,12 @@ public final class TokenNode {
                 root.path("issueTimestamp").asLong(),
                 root.path("expiryTimestamp").asLong(),
                 root.path("maxTimestamp").asLong());
+    }
+
+    /** The version of a node's format; throws {@link MalformedNodeException} if it has none. */
+    public static int version(byte[] data) {
+        String what = "delegation token";
+        return Json.requiredInt(what, Json.parse(what, data), "version");
     }
 
     private static Principal principal(String what, JsonNode stored) {

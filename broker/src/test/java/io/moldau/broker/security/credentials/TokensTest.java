@@ -133,6 +133,19 @@ class TokensTest extends StoreFixture {
                         new DelegationToken("v3", ALICE, ADMIN, List.of(BOB), 1, 2, 3));
     }
 
+    /** Kafka before 3.3 reads only version 1, which has no requester. */
+    @Test
+    void onlyATokenForAnotherOwnerNeedsVersion3() {
+        DelegationToken own = new DelegationToken("a", ALICE, ALICE, List.of(BOB), 1, 2, 3);
+        DelegationToken ordered = new DelegationToken("a", ALICE, ADMIN, List.of(BOB), 1, 2, 3);
+
+        assertThat(TokenNode.version(TokenNode.encode(own))).isEqualTo(1);
+        assertThat(TokenNode.version(TokenNode.encode(ordered))).isEqualTo(3);
+        for (DelegationToken token : List.of(own, ordered)) {
+            assertThat(TokenNode.decode("a", TokenNode.encode(token))).isEqualTo(token);
+        }
+    }
+
     @Test
     void sizeAndNumberAreBounded() {
         DelegationToken ofAlice = new DelegationToken("a", ALICE, ALICE, List.of(), 1, 2, 3);

@@ -7,6 +7,7 @@ import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.SessionEvent;
 import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreOp;
+import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.StoredNode;
 import io.moldau.protocol.runtime.Loop;
 import java.io.IOException;
@@ -245,6 +246,9 @@ public final class ZkMetadataStore implements MetadataStore {
             if (code == Code.OK.intValue() || code == Code.NODEEXISTS.intValue()) {
                 hasTransactions = true;
             }
+            if (code == Code.NODEEXISTS.intValue() && first.equals(StorePaths.PRODUCER_ID_BLOCK)) {
+                nullIfEmpty(first);
+            }
             done.accept(
                     code == Code.OK.intValue()
                             ? Outcome.done(results(ops, event.getOpResults()))
@@ -255,6 +259,19 @@ public final class ZkMetadataStore implements MetadataStore {
                 first,
                 done,
                 () -> client.transaction().inBackground(onLoop(onCommit)).forOperations(curatorOps(ops)));
+    }
+
+    /**
+     * Releases up to 0.7.0 have left the block of producer ids as an empty array, with which Kafka gives out no id.
+     * Each start tries to create that node, and so repeats what fails here.
+     */
+    private void nullIfEmpty(String path) {
+        Consumer<CuratorEvent> onRead = event -> {
+            if (event.getData() != null && event.getData().length == 0) {
+                commit(List.of(StoreOp.set(path, StoreOp.NO_DATA, event.getStat().getVersion())), outcome -> {});
+            }
+        };
+        attempt("read", path, outcome -> {}, () -> client.getData().inBackground(onLoop(onRead)).forPath(rooted(path)));
     }
 
     /** Blocks until the session has ended: for the thread that shuts the process down, never for the loop. */
@@ -341,10 +358,10 @@ public final class ZkMetadataStore implements MetadataStore {
                 curatorOps.add(factory.create()
                         .withMode(mode(create.lifetime()))
                         .withACL(ensemble.aclsOf(op.path()))
-                        .forPath(path, create.data()));
+                        .forPath(path, stored(create.data())));
             } else if (op instanceof StoreOp.SetData set) {
                 curatorOps.add(
-                        factory.setData().withVersion(set.expectedVersion()).forPath(path, set.data()));
+                        factory.setData().withVersion(set.expectedVersion()).forPath(path, stored(set.data())));
             } else if (op instanceof StoreOp.Delete delete) {
                 curatorOps.add(
                         factory.delete().withVersion(delete.expectedVersion()).forPath(path));
@@ -356,6 +373,11 @@ public final class ZkMetadataStore implements MetadataStore {
             }
         }
         return curatorOps;
+    }
+
+    /** Kafka takes only null for no data, and fails to parse an empty array. No node needs the difference. */
+    private static byte @Nullable [] stored(byte[] data) {
+        return data.length == 0 ? null : data;
     }
 
     private static CreateMode mode(StoreOp.Lifetime lifetime) {

@@ -7,7 +7,10 @@ import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.MetadataStoreContract;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.SessionEvent;
+import io.moldau.controller.store.ProducerIdBlockNode;
+import io.moldau.controller.store.StoreLayout;
 import io.moldau.controller.store.StoreOp;
+import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.StoredNode;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.runtime.system.NettyLoopGroup;
@@ -50,6 +53,7 @@ class ZkMetadataStoreTest extends MetadataStoreContract {
     private static final List<Throwable> FAULTS = new CopyOnWriteArrayList<>();
     private ZkMetadataStore store;
     private ZkMetadataStore other;
+    private String chroot;
 
     @BeforeAll
     static void startServer() throws IOException {
@@ -65,7 +69,8 @@ class ZkMetadataStoreTest extends MetadataStoreContract {
 
     @BeforeEach
     void connect() {
-        ZkAddress address = new ZkAddress(server.address().servers(), "/deep/chroot" + CHROOTS.getAndIncrement());
+        chroot = "/deep/chroot" + CHROOTS.getAndIncrement();
+        ZkAddress address = new ZkAddress(server.address().servers(), chroot);
         List<SessionEvent> othersEvents = new CopyOnWriteArrayList<>();
         store = started(address, events);
         other = started(address, othersEvents);
@@ -117,6 +122,54 @@ class ZkMetadataStoreTest extends MetadataStoreContract {
 
         assertThat(answer.join().toString()).contains("jute.maxbuffer");
         assertThat(events).hasSize(1);
+    }
+
+    /** Kafka parses whatever is not null. Restores and migrations write with these operations too. */
+    @Test
+    void aNodeWithoutDataIsNullInZooKeeper() throws Exception {
+        layOut();
+        commitNow(StoreOp.create("/copied", new byte[0]));
+        commitNow(StoreOp.create("/emptied", new byte[1]));
+        commitNow(StoreOp.set("/emptied", new byte[0], 0));
+
+        for (String path : List.of(StorePaths.PRODUCER_ID_BLOCK, "/copied", "/emptied")) {
+            assertThat(store.client().getData().forPath(chroot + path)).as(path).isNull();
+        }
+    }
+
+    @Test
+    void aStartMendsTheEmptyBlockOfProducerIdsOfAnEarlierReleaseOnce() throws Exception {
+        String path = chroot + StorePaths.PRODUCER_ID_BLOCK;
+        layOut();
+        store.client().setData().forPath(path, new byte[0]);
+
+        layOut();
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> store.client().getData().forPath(path) == null);
+        layOut();
+        commitNow(StoreOp.create("/later", StoreOp.NO_DATA));
+        assertThat(store.client().checkExists().forPath(path).getVersion()).isEqualTo(2);
+
+        byte[] block = new ProducerIdBlockNode(1, 0, 999).encode();
+        commitNow(StoreOp.set(StorePaths.PRODUCER_ID_BLOCK, block, 2));
+        layOut();
+        commitNow(StoreOp.create("/last", StoreOp.NO_DATA));
+        assertThat(store.client().getData().forPath(path)).isEqualTo(block);
+    }
+
+    private void layOut() {
+        CompletableFuture<Outcome<?>> answer = new CompletableFuture<>();
+        onLoop(() -> StoreLayout.create(store, answer::complete));
+        await(answer::isDone);
+        assertThat(answer.join().isDone()).isTrue();
+    }
+
+    private void commitNow(StoreOp op) {
+        CompletableFuture<Outcome<?>> answer = new CompletableFuture<>();
+        onLoop(() -> store.commit(List.of(op), answer::complete));
+        await(answer::isDone);
+        assertThat(answer.join().isDone()).isTrue();
     }
 
     private static Loop loop() {
