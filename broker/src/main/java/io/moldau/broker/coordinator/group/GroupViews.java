@@ -148,7 +148,7 @@ final class GroupViews {
         StoredGroup stored = context.stored().group(id);
         String state = context.stored().contains(id) ? Group.EMPTY : Group.DEAD;
         String type = context.stored().consumerGroup(id) == null ? ClassicGroups.TYPE : ConsumerGroups.TYPE;
-        return new ListedGroup(id, stored == null ? "" : stored.protocolType(), state, type);
+        return new ListedGroup(id, stored == null ? "" : stored.groupType(), state, type);
     }
 
     /** Describes a classic group; any other is Dead, as in Kafka 4. */

@@ -106,7 +106,7 @@ final class OffsetExpiry {
 
     /** The start of the retention time in a group without members: when its last member left, or else the commit. */
     private static ToLongFunction<CommittedOffset> retainedSince(@Nullable StoredGroup stored) {
-        if (stored == null || stored.protocolType().isEmpty() || stored.storedAtMs() < 0) {
+        if (stored == null || stored.groupType().isEmpty() || stored.storedAtMs() < 0) {
             return CommittedOffset::commitTimestampMs;
         }
         long emptyMs = stored.storedAtMs();

@@ -268,10 +268,17 @@ public final class ZkMetadataStore implements MetadataStore {
     private void nullIfEmpty(String path) {
         Consumer<CuratorEvent> onRead = event -> {
             if (event.getData() != null && event.getData().length == 0) {
-                commit(List.of(StoreOp.set(path, StoreOp.NO_DATA, event.getStat().getVersion())), outcome -> {});
+                commit(
+                        List.of(StoreOp.set(
+                                path, StoreOp.NO_DATA, event.getStat().getVersion())),
+                        outcome -> {});
             }
         };
-        attempt("read", path, outcome -> {}, () -> client.getData().inBackground(onLoop(onRead)).forPath(rooted(path)));
+        attempt(
+                "read",
+                path,
+                outcome -> {},
+                () -> client.getData().inBackground(onLoop(onRead)).forPath(rooted(path)));
     }
 
     /** Blocks until the session has ended: for the thread that shuts the process down, never for the loop. */

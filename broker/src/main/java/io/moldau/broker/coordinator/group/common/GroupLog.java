@@ -29,6 +29,16 @@ public final class GroupLog {
         check(tryAppend(records));
     }
 
+    /** Like {@link #append}, but returns false, and appends nothing, if the records are too many for one batch. */
+    public boolean appendIfTheyFit(List<GroupRecord> records) {
+        ErrorCode error = tryAppend(records);
+        if (GroupErrors.isTooLarge(error)) {
+            return false;
+        }
+        check(error);
+        return true;
+    }
+
     /** Like {@link #append}, in as many batches as the log needs; those before a refused one stay. */
     public void appendInParts(List<GroupRecord> records) {
         ErrorCode error = records.isEmpty() ? ErrorCode.NONE : tryAppend(records);

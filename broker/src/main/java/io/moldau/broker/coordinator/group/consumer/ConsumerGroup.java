@@ -191,7 +191,7 @@ final class ConsumerGroup implements Group {
                 raiseEpoch(
                         records, "member " + LogSafe.safe(memberId) + (before == null ? " joins" : " subscribes anew"));
             } else {
-                log.append(records);
+                log.append(opened(records));
             }
             if (formerId != null) {
                 liveness.forget(formerId);
@@ -241,8 +241,13 @@ final class ConsumerGroup implements Group {
 
     /** Appends records that make the targets out of date, in one batch with the next epoch. */
     void raiseEpoch(List<GroupRecord> records, String reason) {
-        List<GroupRecord> batch = new ArrayList<>(records);
+        raiseEpoch(records, List.of(), reason);
+    }
+
+    private void raiseEpoch(List<GroupRecord> records, List<GroupRecord> last, String reason) {
+        List<GroupRecord> batch = new ArrayList<>(opened(records));
         batch.add(new Epoch(id, new ConsumerGroupMetadataValue(stored.epoch() + 1, stored.topicsHash())));
+        batch.addAll(last);
         log.append(batch);
         context.metrics().increment(GroupMetric.CONSUMER_REBALANCES);
         LOG.info("{} epoch {}: {}", this, stored.epoch(), reason);
@@ -268,7 +273,7 @@ final class ConsumerGroup implements Group {
                         held, stored.targetEpoch(), stored.target(memberId), subscribed, stored::isHeld, owned)
                 .next(resubscribed);
         if (!next.equals(held)) {
-            log.append(List.of(new Assignment(id, memberId, next)));
+            log.append(opened(List.of(new Assignment(id, memberId, next))));
             liveness.onStep(memberId);
             if (isRevoking(next) && member.classicMemberMetadata() == null) {
                 liveness.awaitStep(memberId, member.rebalanceTimeoutMs());
@@ -287,7 +292,7 @@ final class ConsumerGroup implements Group {
         // Its successor begins with epoch 0, and may commit for them.
         SortedMap<PartitionId, Integer> assigned = new TreeMap<>(held.assigned());
         assigned.replaceAll((partition, since) -> 0);
-        log.append(List.of(new Assignment(
+        log.append(opened(List.of(new Assignment(
                 id,
                 memberId,
                 new MemberAssignment(
@@ -295,7 +300,7 @@ final class ConsumerGroup implements Group {
                         held.previousEpoch(),
                         held.state(),
                         assigned,
-                        Collections.emptySortedMap()))));
+                        Collections.emptySortedMap())))));
         liveness.onStep(memberId);
     }
 
@@ -304,10 +309,8 @@ final class ConsumerGroup implements Group {
         List<GroupRecord> records = new ArrayList<>();
         leaving.keySet().forEach(memberId -> addTombstones(memberId, records));
         addUnusedPatterns(leaving.keySet(), "", records);
-        if (leaving.size() == stored.size()) {
-            records.add(placeholder());
-        }
-        raiseEpoch(records, "removes " + describe(leaving));
+        List<GroupRecord> last = leaving.size() == stored.size() ? List.of(placeholder()) : List.of();
+        raiseEpoch(records, last, "removes " + describe(leaving));
         leaving.keySet().forEach(liveness::forget);
         patterns.dropUnused();
         unloadIfEmpty();
@@ -333,6 +336,20 @@ final class ConsumerGroup implements Group {
 
     GroupRecord placeholder() {
         return new GroupStored(id, StoredGroup.placeholder(context.clock().wallMs()));
+    }
+
+    private GroupRecord openPlaceholder() {
+        return new GroupStored(id, StoredGroup.openPlaceholder(context.clock().wallMs()));
+    }
+
+    /** These records of the group, after an {@linkplain StoredGroup#openPlaceholder open placeholder} if the log lacks it. */
+    List<GroupRecord> opened(List<GroupRecord> records) {
+        if (Objects.requireNonNull(context.stored().group(id)).protocolType().isEmpty()) {
+            return records;
+        }
+        List<GroupRecord> all = new ArrayList<>(List.of(openPlaceholder()));
+        all.addAll(records);
+        return all;
     }
 
     @Override
@@ -375,14 +392,14 @@ final class ConsumerGroup implements Group {
         return OffsetFencing.ofCommit(stored, ports.image().get(), request, version, inTransaction);
     }
 
-    /** Keeps the placeholder young, so that a Kafka 3.9 broker that takes over unannounced keeps all offsets. */
+    /** Keeps the placeholder young: a coordinator that finds the group empty counts the retention from it. */
     @Override
     public void retryStoring() {
         long storedAtMs = Objects.requireNonNull(context.stored().group(id)).storedAtMs();
         long ageMs = context.clock().wallMs() - storedAtMs;
         if (ageMs >= context.config().offsetRetentionMs() / PLACEHOLDERS_PER_RETENTION) {
             // The next sweep repeats what fails.
-            context.journal().append(List.of(placeholder()), error -> {});
+            context.journal().append(List.of(openPlaceholder()), error -> {});
         }
     }
 

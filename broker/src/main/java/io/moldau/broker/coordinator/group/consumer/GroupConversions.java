@@ -93,12 +93,13 @@ final class GroupConversions {
             addMembers(id, live, epoch, records);
         }
         records.add(new TargetEpoch(id, new ConsumerGroupTargetAssignmentMetadataValue(epoch, 0)));
-        log.appendInParts(records);
         // With no hash the first heartbeat assigns anew, which a group in mid-rebalance needs.
         long hash = live != null && live.isStable() ? hashIfSettled(records) : 0;
-        log.append(List.of(
-                new GroupStored(id, StoredGroup.placeholder(context.clock().wallMs())),
-                new Epoch(id, new ConsumerGroupMetadataValue(epoch, hash))));
+        GroupRecord first = new Epoch(id, new ConsumerGroupMetadataValue(epoch, hash));
+        if (!appendOpened(id, records, first)) {
+            log.appendInParts(records);
+            log.append(List.of(openPlaceholder(id), first));
+        }
         Group former = groups.find(id);
         if (former != null) {
             groups.remove(id, former);
@@ -111,6 +112,21 @@ final class GroupConversions {
                 epoch,
                 group.stored().size());
         return group;
+    }
+
+    /**
+     * Appends one batch in an order that Kafka 4 loads; false if it is too large. In several batches the classic record
+     * has to stay valid beside the others, which only Moldau accepts.
+     */
+    private boolean appendOpened(String id, List<GroupRecord> records, GroupRecord last) {
+        List<GroupRecord> batch = new ArrayList<>(List.of(openPlaceholder(id)));
+        batch.addAll(records);
+        batch.add(last);
+        return log.appendIfTheyFit(batch);
+    }
+
+    private GroupRecord openPlaceholder(String id) {
+        return new GroupStored(id, StoredGroup.openPlaceholder(context.clock().wallMs()));
     }
 
     /** The hash of the members' topics; 0 if a cooperative rebalance has freed partitions and not assigned them yet. */
@@ -330,7 +346,9 @@ final class GroupConversions {
     }
 
     private void end(ConsumerGroup group, GroupRecord classicRecord) {
-        log.append(List.of(classicRecord, new Epoch(group.id(), null)));
+        if (!appendOpened(group.id(), context.stored().consumerTombstones(group.id()), classicRecord)) {
+            log.append(List.of(classicRecord, new Epoch(group.id(), null)));
+        }
         group.unload();
         try {
             forget(group.id());
@@ -341,6 +359,19 @@ final class GroupConversions {
 
     /** Deletes the records of the consumer protocol of a group that is not in memory as such. */
     void forget(String id) {
-        log.appendInParts(context.stored().consumerTombstones(id));
+        List<GroupRecord> tombstones = context.stored().consumerTombstones(id);
+        StoredGroup stored = context.stored().group(id);
+        if (!tombstones.isEmpty() && (stored == null || !appendOpened(id, tombstones, kept(id, stored)))) {
+            log.appendInParts(tombstones);
+        }
+    }
+
+    /** The same classic record, with the type by which Kafka keeps the offsets from the time when the group emptied. */
+    private static GroupRecord kept(String id, StoredGroup stored) {
+        return new GroupStored(
+                id,
+                stored.groupType().equals(stored.protocolType())
+                        ? stored
+                        : StoredGroup.placeholder(stored.storedAtMs()));
     }
 }

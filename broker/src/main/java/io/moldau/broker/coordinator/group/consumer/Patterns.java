@@ -156,7 +156,7 @@ final class Patterns {
                         StoredConsumerGroup.patternOf(member.getValue()).equals(pattern)
                                 && !stored.target(member.getKey()).isEmpty());
         if (before == null && topics.isEmpty() && !hasFormerTargets) {
-            group.log().append(records);
+            group.log().append(group.opened(records));
         } else {
             group.raiseEpoch(records, "a pattern matches " + topics.size() + " topics");
         }

@@ -145,7 +145,7 @@ final class Targets {
         long nowMs = group.context().nowMs();
         pausedUntilMs = nowMs + Math.max(work < COSTLY ? 0 : work / ASSIGNED_PER_MS, settings.assignmentIntervalMs());
         followUpUntilMs = work < COSTLY ? nowMs : nowMs + FOLLOW_UP_MS;
-        group.log().appendInParts(records);
+        group.log().appendInParts(group.opened(records));
         checkedTopics = image.topics();
         findCommonShare();
     }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -129,15 +130,17 @@ public final class StoredConsumerGroup {
     /** The tombstones of all records, first the one without which the others mean nothing. */
     List<GroupRecord> tombstones() {
         List<GroupRecord> records = new ArrayList<>();
-        if (epoch != null) {
-            records.add(new Epoch(id, null));
-        }
-        assignments.keySet().forEach(member -> records.add(new Assignment(id, member, null)));
+        Set<String> assigned = new LinkedHashSet<>(assignments.keySet());
+        assigned.addAll(members.keySet());
+        assigned.forEach(member -> records.add(new Assignment(id, member, null)));
         targets.keySet().forEach(member -> records.add(new Target(id, member, null)));
         members.keySet().forEach(member -> records.add(new Subscription(id, member, null)));
         matches.keySet().forEach(pattern -> records.add(new Matches(id, pattern, null)));
-        if (targetEpoch != null) {
+        if (targetEpoch != null || epoch != null) {
             records.add(new TargetEpoch(id, null));
+        }
+        if (epoch != null) {
+            records.add(new Epoch(id, null));
         }
         return records;
     }

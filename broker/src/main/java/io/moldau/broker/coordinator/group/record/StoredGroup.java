@@ -27,12 +27,25 @@ public record StoredGroup(
     }
 
     /**
-     * The record that stands for a group of the consumer protocol. Kafka 3.9 and Moldau 0.4.0 read it as an empty group,
-     * keep its offsets for the retention time from {@code nowMs}, and replace or delete it when they change the group.
-     * They store no generation 0 themselves.
+     * The record that stands for a group of the consumer protocol without members. Kafka with ZooKeeper and Moldau 0.4.0
+     * read it as an empty group, keep its offsets for the retention time from {@code nowMs}, and replace or delete it
+     * when they change the group. They store no generation 0 themselves.
      */
     public static StoredGroup placeholder(long nowMs) {
         return new StoredGroup(ConsumerAssignment.PROTOCOL_TYPE, 0, null, null, nowMs, List.of());
+    }
+
+    /**
+     * The placeholder that records of the consumer protocol may follow. Kafka 4 fails to load the partition if they
+     * follow a classic record that has a type.
+     */
+    public static StoredGroup openPlaceholder(long nowMs) {
+        return new StoredGroup("", 0, null, null, nowMs, List.of());
+    }
+
+    /** The type of the group, also if this is a placeholder without one. */
+    public String groupType() {
+        return isPlaceholder() ? ConsumerAssignment.PROTOCOL_TYPE : protocolType;
     }
 
     boolean isPlaceholder() {

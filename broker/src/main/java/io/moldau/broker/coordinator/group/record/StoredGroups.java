@@ -149,7 +149,7 @@ public final class StoredGroups implements CoordinatorState<GroupRecord> {
         return consumerGroups.keySet().stream().sorted().toList();
     }
 
-    /** The tombstones of those records of a group. The first one ends the group; a batch may end after any of them. */
+    /** The tombstones of those records of a group, in the order that Kafka 4 demands. */
     public List<GroupRecord> consumerTombstones(String group) {
         StoredConsumerGroup consumer = consumerGroups.get(group);
         return consumer == null ? List.of() : consumer.tombstones();

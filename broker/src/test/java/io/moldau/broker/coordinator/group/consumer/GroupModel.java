@@ -68,6 +68,11 @@ final class GroupModel {
 
     private int processes;
 
+    /** The log as earlier coordinators have written it, and how many records the present one has loaded. */
+    private final List<GroupRecord> history = new ArrayList<>();
+
+    private int inherited;
+
     GroupModel(long seed, Bug bug) {
         this.chance = new SplittableRandom(seed);
         this.bug = bug;
@@ -107,6 +112,15 @@ final class GroupModel {
             checkOwners();
         }
         converge();
+        List<GroupRecord> log = fixture.journal.log();
+        history.addAll(log.subList(inherited, log.size()));
+        if (bug == Bug.NONE) {
+            Kafka4Rules.assertLoads(history);
+            // Compaction ends between two batches.
+            int count = history.size() - (log.size() - inherited);
+            Kafka4Rules.assertLoads(Replays.compact(history, count, true));
+            Kafka4Rules.assertLoads(Replays.compact(history, count, false));
+        }
     }
 
     private void act(TestConsumer consumer) {
@@ -218,7 +232,10 @@ final class GroupModel {
             fixture.shard.end();
             fixture.journal.fail(ErrorCode.NOT_COORDINATOR);
         });
-        fixture.failOverTo(compacted(log.subList(0, kept)));
+        history.addAll(log.subList(inherited, kept));
+        List<GroupRecord> loaded = compacted(log.subList(0, kept));
+        inherited = loaded.size();
+        fixture.failOverTo(loaded);
     }
 
     private void checkReplay() {
