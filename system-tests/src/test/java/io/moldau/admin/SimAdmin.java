@@ -1,6 +1,7 @@
 package io.moldau.admin;
 
 import io.moldau.config.ClientConfig;
+import io.moldau.protocol.transport.client.ClientRuntime;
 import io.moldau.protocol.transport.client.ClusterClient;
 import io.moldau.sim.World;
 import io.moldau.sim.runtime.SimClock;
@@ -22,21 +23,23 @@ public final class SimAdmin {
 
     /** An admin client of this world; {@code beforeCall} receives the name of each method that sends, and may throw. */
     public static Admin of(World world, Consumer<String> beforeCall) {
+        return of(world, Map.of("bootstrap.servers", world.bootstrap()), beforeCall);
+    }
+
+    /** The same with these settings, the bootstrap servers among them. */
+    public static Admin of(World world, Map<String, String> settings, Consumer<String> beforeCall) {
         SimProcess process = new SimProcess("admin", world.timeline(), new SimClock(world.timeline()));
         SimLoop loop = process.loop("admin");
-        ClientConfig config = ClientConfig.of(Map.of("bootstrap.servers", world.bootstrap()));
-        ClusterClient client = new ClusterClient(
-                config,
-                false,
-                world.network().transport(process.name(), process, List.of(loop)),
+        ClientConfig config = ClientConfig.of(settings);
+        ClientRuntime runtime = new ClientRuntime(
                 loop,
                 process.clock(),
-                process.newChance());
-        ProbeAdmin noProbes = (ProbeAdmin) Proxy.newProxyInstance(
-                Admin.class.getClassLoader(), new Class<?>[] {ProbeAdmin.class}, (proxy, method, arguments) -> {
-                    throw new UnsupportedOperationException("probes open real connections");
-                });
-        Admin admin = new ClusterAdmin(client, process.clock(), config, noProbes, () -> loop.execute(client::close));
+                world.network().transport(process.name(), process, List.of(loop)),
+                process.newChance(),
+                () -> {});
+        ClusterClient client = runtime.newClient(config, false);
+        ProbeAdmin probes = new ClusterProbes(runtime, config.bootstrapServers());
+        Admin admin = new ClusterAdmin(client, process.clock(), config, probes, () -> loop.execute(client::close));
         return (Admin) blocking(Admin.class, admin, world, beforeCall);
     }
 
@@ -54,7 +57,7 @@ public final class SimAdmin {
             if (result instanceof CompletableFuture<?> answer) {
                 world.runUntil(answer::isDone, LIMIT_MS, "the answer to " + method.getName());
             }
-            return method.getReturnType().isInterface()
+            return method.getReturnType().isInterface() && !(result instanceof List)
                     ? blocking(method.getReturnType(), result, world, beforeCall)
                     : result;
         });

@@ -13,21 +13,20 @@ public final class FailedRunException extends RuntimeException {
     private final String summary;
 
     public FailedRunException(Class<?> test, long seed, String schedule, Timeline timeline, Throwable cause) {
+        this("-Dtest=" + test.getSimpleName(), seed, schedule, timeline, cause);
+    }
+
+    /** @param options those of Maven that repeat the run, besides the seed */
+    FailedRunException(String options, long seed, String schedule, Timeline timeline, Throwable cause) {
         super(
                 """
                 seed %d failed after %d events: %s
-                repeat it: mvn -pl system-tests -am test -Dsurefire.failIfNoSpecifiedTests=false -Dtest=%s -Dsim.seed=%d
+                repeat it: mvn -pl system-tests -am test -Dsurefire.failIfNoSpecifiedTests=false %s -Dsim.seed=%d
                 settings and schedule:
                 %s
                 last events:
                 %s""".formatted(
-                                seed,
-                                timeline.steps(),
-                                cause,
-                                test.getSimpleName(),
-                                seed,
-                                schedule,
-                                String.join("\n", timeline.story())),
+                        seed, timeline.steps(), cause, options, seed, schedule, String.join("\n", timeline.story())),
                 cause);
         this.summary = "seed " + seed + ": " + cause.getMessage();
     }

@@ -19,6 +19,8 @@ public final class QuietLog implements BeforeAllCallback, AfterAllCallback {
 
     private static final Logger MOLDAU = (Logger) LoggerFactory.getLogger("io.moldau");
 
+    private static final Logger CHANGES = (Logger) LoggerFactory.getLogger("state.change.logger");
+
     private static final Logger ENGINE = (Logger) LoggerFactory.getLogger("io.microraft");
 
     private final UnsynchronizedAppenderBase<ILoggingEvent> rethrower = new UnsynchronizedAppenderBase<>() {
@@ -32,11 +34,14 @@ public final class QuietLog implements BeforeAllCallback, AfterAllCallback {
     };
 
     private @Nullable Level before;
+    private @Nullable Level changesBefore;
 
     @Override
     public void beforeAll(ExtensionContext context) {
         before = MOLDAU.getLevel();
         MOLDAU.setLevel(Level.valueOf(System.getProperty("sim.log", "OFF")));
+        changesBefore = CHANGES.getLevel();
+        CHANGES.setLevel(MOLDAU.getLevel());
         ENGINE.setLevel(Level.valueOf(System.getProperty("sim.log", "ERROR")));
         ENGINE.setAdditive(MOLDAU.isErrorEnabled());
         rethrower.start();
@@ -46,6 +51,7 @@ public final class QuietLog implements BeforeAllCallback, AfterAllCallback {
     @Override
     public void afterAll(ExtensionContext context) {
         MOLDAU.setLevel(before);
+        CHANGES.setLevel(changesBefore);
         ENGINE.detachAppender(rethrower);
         ENGINE.setAdditive(true);
         ENGINE.setLevel(null);

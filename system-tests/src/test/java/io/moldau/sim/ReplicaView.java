@@ -42,6 +42,14 @@ final class ReplicaView {
                         latestLeader(id).map(leader -> leader.log().endOffset()).orElse(Long.MAX_VALUE));
     }
 
+    /** The log start offset of a partition's leader; 0 without a leader. */
+    long startOffset(TopicPartition id) {
+        return world.timeline()
+                .observe(() -> latestLeader(id)
+                        .map(leader -> leader.log().logStartOffset())
+                        .orElse(0L));
+    }
+
     /** Whether a broker leads a partition, and no other broker does in a later epoch. */
     boolean isLatestLeader(int broker, TopicPartition id) {
         return world.timeline().observe(() -> {

@@ -135,6 +135,15 @@ public final class SimNode {
         return new SimNode(world, id, name, same);
     }
 
+    /** A machine of another world with this one's settings, and copies of its disks. */
+    SimNode copyInto(World other) {
+        SimNode copy = new SimNode(other, id, settings);
+        for (int disk = 0; disk < disks.size(); disk++) {
+            copy.disk(disk).restore(disk(disk).copy(""));
+        }
+        return copy;
+    }
+
     /** Changes a setting for all later starts. */
     public void configure(String key, String value) {
         settings.put(key, value);

@@ -90,21 +90,40 @@ public final class World {
     private final DiskMistakes diskMistakes = new DiskMistakes(this);
     private final LogSwitches switches = new LogSwitches(this);
     private final IdentityHashMap<Fault, Runnable> undoings = new IdentityHashMap<>();
+    private boolean reviewsEvents = true;
     private @Nullable SimOperator operator;
     private @Nullable SimObjectStore bucket;
     private @Nullable SimAuthorizer authorizer;
     private BiFunction<String, Integer, String> bootIds = (machine, boots) -> "boot-" + machine + "-" + boots;
 
     public World(long seed) {
+        this(seed, new Timeline(new SplittableRandom(seed)));
+        timeline.afterEachEvent(this::check);
+    }
+
+    private World(long seed, Timeline timeline) {
         this.seed = seed;
-        this.timeline = new Timeline(new SplittableRandom(seed));
+        this.timeline = timeline;
         this.network = new SimNetwork(timeline);
         this.zooKeeper = new SimZooKeeper(timeline, new SimClock(timeline));
         this.quorum = new SimQuorum(zooKeeper.tree());
         this.store = new StoreView(zooKeeper.tree());
         this.lostWrites = new LostWrites(store);
         this.invariants = new Invariants(zooKeeper.tree(), lostWrites::isTainted);
-        timeline.afterEachEvent(this::check);
+    }
+
+    /**
+     * A second cluster from snapshots of this one's ZooKeeper and disks, on other machines in a network of their own. It
+     * shares the time and the bucket. Its brokers do not run yet, and no rule holds for it.
+     */
+    public World cloneCluster() {
+        World clone = new World(seed, timeline);
+        String name = "clone" + timeline.steps();
+        clone.bootIds((machine, boots) -> name + "-" + machine + "-" + boots);
+        clone.bucket = bucket;
+        clone.zooKeeper.restore(zooKeeper.tree().backUp());
+        brokers.forEach((id, node) -> clone.brokers.put(id, node.copyInto(clone)));
+        return clone;
     }
 
     public long seed() {
@@ -408,6 +427,12 @@ public final class World {
         checks.add(check);
     }
 
+    /** Ends the invariants and all that they cost, for a run that is judged by its {@link #records} alone. */
+    void dropInvariants() {
+        invariants.suspend();
+        reviewsEvents = false;
+    }
+
     /** Runs all events of the next {@code ms} of virtual time. */
     public void runFor(long ms) {
         timeline.runUntil(() -> false, ms);
@@ -424,6 +449,10 @@ public final class World {
      * Checks only the state that the last event can have changed: an event of one process changes no state of another.
      */
     private void check() {
+        if (!reviewsEvents) {
+            checks.forEach(Runnable::run);
+            return;
+        }
         boolean brokersChanged = false;
         for (SimNode node : brokers.values()) {
             brokersChanged |= timeline.mayHaveChanged(node.process(), null);

@@ -45,6 +45,7 @@ public final class Timeline {
 
     private @Nullable Event last;
 
+    private @Nullable Consumer<String> noteListener;
     private boolean observing;
     private Runnable afterEvent = () -> {};
 
@@ -205,6 +206,14 @@ public final class Timeline {
     /** Adds a line to the story that is not an event. */
     public void note(String words) {
         trace.note(nowNs, words);
+        if (noteListener != null) {
+            noteListener.accept(Trace.time(nowNs) + "  " + words);
+        }
+    }
+
+    /** Passes each later {@link #note} to {@code listener}, with its time. */
+    public void onNote(Consumer<String> listener) {
+        noteListener = listener;
     }
 
     /** Runs an event of the whole world after a delay. */

@@ -4,6 +4,7 @@ import io.moldau.chaos.history.Value;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.bucket.SimObjectStore;
 import io.moldau.sim.disk.SimDisk;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -14,7 +15,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The records that brokers have acknowledged with acks=all, and the rule that each is still on some disk unless a user
@@ -36,16 +36,16 @@ public final class AcknowledgedRecords {
     private final Map<String, Long> deletedUntilNs = new HashMap<>();
 
     private final Map<TopicPartition, Long> deletedBefore = new HashMap<>();
-    private @Nullable SimObjectStore bucket;
+    private final List<SimObjectStore> buckets = new ArrayList<>();
 
     /** @param disks those of all machines */
     public AcknowledgedRecords(Supplier<List<SimDisk>> disks) {
         this.disks = disks;
     }
 
-    /** Counts the segments that this bucket's manifests list, like those on a disk. */
+    /** Counts the segments that this bucket's manifests list or have set aside, like those on a disk. */
     public void include(SimObjectStore tier) {
-        bucket = tier;
+        buckets.add(tier);
     }
 
     /** The offset below which a user has ordered the records of a partition deleted. */
@@ -82,6 +82,11 @@ public final class AcknowledgedRecords {
     /** The user orders the records before an offset deleted. */
     public void onRecordDeletion(TopicPartition partition, long beforeOffset) {
         deletedBefore.merge(partition, beforeOffset, Math::max);
+        release(partition, beforeOffset);
+    }
+
+    /** The same while no write is under way: the order covers no later record, whichever offset that gets. */
+    public void release(TopicPartition partition, long beforeOffset) {
         owed.entrySet()
                 .removeIf(entry -> entry.getKey().partition().equals(partition) && entry.getValue() < beforeOffset);
     }
@@ -113,6 +118,28 @@ public final class AcknowledgedRecords {
     /** How many records the rule protects. */
     public long count() {
         return owed.keySet().stream().filter(id -> !destroyed.contains(id)).count();
+    }
+
+    /**
+     * An acknowledged record that no user has ordered deleted.
+     *
+     * @param isDestroyed whether a fault has removed its last copy
+     * @param places the directories on disks and in buckets that have it now
+     */
+    public record Owed(TopicPartition partition, Value value, long offset, boolean isDestroyed, List<String> places) {}
+
+    /** The records in the order of their acknowledgements. */
+    public List<Owed> owed() {
+        Map<Stored.Id, List<String>> places = new HashMap<>();
+        logs(disks.get())
+                .forEach(log -> log.values()
+                        .forEach(value -> places.computeIfAbsent(
+                                        new Stored.Id(log.partition(), value), id -> new ArrayList<>())
+                                .add(log.place())));
+        List<Owed> all = new ArrayList<>();
+        owed.forEach((id, offset) -> all.add(new Owed(
+                id.partition(), id.value(), offset, destroyed.contains(id), places.getOrDefault(id, List.of()))));
+        return all;
     }
 
     /** Checks the rule. A log that is set aside counts, and one that waits for its deletion does not. */
@@ -185,6 +212,6 @@ public final class AcknowledgedRecords {
                 ? Stream.of()
                 : Stream.concat(
                         on.stream().flatMap(disk -> Stored.logs(disk, topics).stream()),
-                        bucket == null ? Stream.of() : Stored.logs(bucket, topics).stream());
+                        buckets.stream().flatMap(bucket -> Stored.logs(bucket, topics).stream()));
     }
 }

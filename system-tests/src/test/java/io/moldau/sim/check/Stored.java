@@ -28,6 +28,8 @@ final class Stored {
     /** A segment of a replica, or of a log that is set aside; not one that waits for its deletion. */
     private static final Pattern SEGMENT = Pattern.compile("(([^/]+)-(\\d+))(\\.\\w+-stray)?/\\d+\\.log");
 
+    private static final Pattern IN_BUCKET = Pattern.compile("topics/([^/]+)-[^/]{22}/(\\d+)/");
+
     private static final int MAX_DECOMPRESSED_BYTES = 1 << 20;
 
     /** Identifies a record, wherever and at whichever offset it lies. */
@@ -65,20 +67,42 @@ final class Stored {
         return List.copyOf(logs.values());
     }
 
-    /** The logs of these topics that the manifests of a bucket list. */
+    /**
+     * The logs of these topics in a bucket. What a manifest has set aside is a stray, and so is all in a directory without
+     * a manifest. An orphan waits for its deletion, and does not count.
+     */
     static List<Log> logs(SimObjectStore bucket, Set<String> topics) {
-        List<Log> logs = new ArrayList<>();
-        for (BucketLog listed : BucketLog.all(bucket)) {
-            if (topics.contains(listed.partition().topic())) {
-                Stored log = new Stored();
-                listed.live().stream()
-                        .map(listed::keyOf)
-                        .filter(bucket::has)
-                        .forEach(key -> log.read(ByteBuffer.wrap(bucket.bytes(key))));
-                logs.add(new Log(listed.directory(), listed.partition(), false, log.values, log.values.size()));
+        Map<String, List<String>> objects = new LinkedHashMap<>();
+        for (String key : bucket.keys("topics/")) {
+            if (key.endsWith(".log")) {
+                objects.computeIfAbsent(BucketLog.directoryOf(key), directory -> new ArrayList<>())
+                        .add(key);
             }
         }
+        List<Log> logs = new ArrayList<>();
+        objects.forEach((directory, keys) -> {
+            Matcher name = IN_BUCKET.matcher(directory);
+            if (name.matches() && topics.contains(name.group(1))) {
+                TopicPartition partition = new TopicPartition(name.group(1), Integer.parseInt(name.group(2)));
+                BucketLog listed = BucketLog.read(bucket, directory);
+                List<String> live = listed == null
+                        ? List.of()
+                        : listed.live().stream().map(listed::keyOf).toList();
+                List<String> aside = listed == null
+                        ? keys
+                        : listed.setAside().stream().map(listed::keyOf).toList();
+                logs.add(log(bucket, directory, partition, false, live));
+                logs.add(log(bucket, directory + "stray", partition, true, aside));
+            }
+        });
         return logs;
+    }
+
+    private static Log log(
+            SimObjectStore bucket, String place, TopicPartition partition, boolean isStray, List<String> keys) {
+        Stored log = new Stored();
+        keys.stream().filter(bucket::has).forEach(key -> log.read(ByteBuffer.wrap(bucket.bytes(key))));
+        return new Log(place, partition, isStray, log.values, log.values.size());
     }
 
     /** The batches of a segment, up to the first that is torn. */

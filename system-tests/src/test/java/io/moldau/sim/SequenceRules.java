@@ -1,0 +1,162 @@
+package io.moldau.sim;
+
+import static io.moldau.sim.SmallCluster.ID;
+
+import io.moldau.admin.StoredLog;
+import io.moldau.chaos.history.Value;
+import io.moldau.protocol.api.ErrorCode;
+import io.moldau.report.health.HealthReport;
+import io.moldau.sim.check.AcknowledgedRecords.Owed;
+import io.moldau.sim.check.Rule;
+import io.moldau.sim.client.SimDirectClient;
+import io.moldau.sim.client.SimDirectClient.Fetched;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Judges a {@link SequenceRun} by the disks, the bucket, the user's orders, and what a consumer and the commands get. */
+final class SequenceRules {
+
+    /** A broker looks for strays every five seconds, and reports a log in place at the second look. */
+    private static final int ALARM_LIMIT_MS = 11_000;
+
+    private static final int MAX_ATTEMPTS = 3;
+    private static final int RETRY_MS = 200;
+
+    private final Operations operations;
+    private final SmallCluster cluster;
+    private final World world;
+    private final Map<Long, Value> served = new TreeMap<>();
+
+    /** The offsets at which a consumer waits or gets an error: it skips no record there. */
+    private final Set<Long> blocked = new HashSet<>();
+
+    private boolean isOffline = true;
+
+    SequenceRules(Operations operations) {
+        this.operations = operations;
+        this.cluster = operations.cluster();
+        this.world = cluster.world();
+    }
+
+    void afterStep() {
+        requireStored(world.records().owed());
+    }
+
+    void requireAll() {
+        read();
+        requireOwnRecords();
+        List<Owed> owed = world.records().owed();
+        requireStored(owed);
+        List<Owed> hidden = owed.stream()
+                .filter(record -> !record.value().equals(served.get(record.offset())))
+                .toList();
+        requireListed(hidden.stream()
+                .filter(record -> !record.isDestroyed() && !isOffline && !blocked.contains(record.offset()))
+                .toList());
+        requireReported(hidden.stream().filter(record -> !record.isDestroyed()).toList());
+    }
+
+    private void requireStored(List<Owed> owed) {
+        List<Owed> lost = owed.stream()
+                .filter(record -> !record.isDestroyed() && record.places().isEmpty())
+                .toList();
+        String preview = operations.preview();
+        if (lost.isEmpty()) {
+            return;
+        } else if (preview != null && lost.get(0).value().sequence() < SmallCluster.OLD_RECORDS) {
+            throw Rule.PREVIEW_IS_TRUE.broken(ID, describe(lost) + " after " + preview.replaceAll("\\s+", " "));
+        }
+        throw Rule.ACKNOWLEDGED_ON_DISK.broken(ID, describe(lost));
+    }
+
+    private void read() {
+        cluster.leader().ifPresent(leader -> {
+            try (SimDirectClient client = new SimDirectClient(world, leader.address(), ID)) {
+                long offset = world.replicas().startOffset(ID);
+                long end = world.replicas().endOffset(ID);
+                for (isOffline = false; offset < end; ) {
+                    offset = read(client, offset);
+                }
+            }
+        });
+        world.timeline().note("a consumer gets " + served + ", and no answer at " + blocked);
+    }
+
+    /** Returns the next offset. */
+    private long read(SimDirectClient client, long offset) {
+        for (int left = blocked.isEmpty() ? MAX_ATTEMPTS : 1; left > 0; left--) {
+            Fetched answer = client.fetch(offset, true).orElse(null);
+            if (answer != null && !answer.records().isEmpty()) {
+                served.putAll(answer.records());
+                return Math.max(offset, answer.records().lastKey()) + 1;
+            } else if (answer != null && answer.error() == ErrorCode.OFFSET_OUT_OF_RANGE) {
+                return offset + 1;
+            } else if (left > 1) {
+                world.runFor(RETRY_MS);
+            }
+        }
+        blocked.add(offset);
+        return offset + 1;
+    }
+
+    private void requireOwnRecords() {
+        served.forEach((offset, value) -> {
+            if (cluster.offsetOf(value)
+                    .filter(written -> written < 0 || written.equals(offset))
+                    .isEmpty()) {
+                throw Rule.ONLY_OWN_RECORDS.broken(ID, value + " at offset " + offset);
+            }
+        });
+    }
+
+    private void requireListed(List<Owed> hidden) {
+        if (hidden.isEmpty()) {
+            return;
+        }
+        List<StoredLog> strays = new SimCommands(world).strays();
+        List<Owed> unlisted = hidden.stream()
+                .filter(record -> strays.stream().noneMatch(stray -> has(stray, record)))
+                .toList();
+        if (!unlisted.isEmpty()) {
+            throw Rule.SERVED_OR_LISTED.broken(
+                    ID,
+                    describe(unlisted) + "; the strays are "
+                            + strays.stream()
+                                    .map(stray -> "%s of broker %d with offsets %d to %d"
+                                            .formatted(
+                                                    stray.directory(),
+                                                    stray.broker(),
+                                                    stray.startOffset(),
+                                                    stray.endOffset() - 1))
+                                    .toList());
+        }
+    }
+
+    private static boolean has(StoredLog stray, Owed record) {
+        return stray.startOffset() <= record.offset() && record.offset() < stray.endOffset();
+    }
+
+    private void requireReported(List<Owed> hidden) {
+        if (hidden.isEmpty()) {
+            return;
+        }
+        cluster.holdsWithin(
+                ALARM_LIMIT_MS,
+                () -> isOffline
+                        || cluster.isUnconfirmed()
+                        || cluster.running().stream()
+                                .anyMatch(node -> !node.alarms().raised().isEmpty()));
+        if (new SimCommands(world).health().verdict() == HealthReport.Verdict.HEALTHY) {
+            throw Rule.LOSS_IS_REPORTED.broken(ID, describe(hidden));
+        }
+    }
+
+    private static String describe(List<Owed> records) {
+        Owed first = records.get(0);
+        return "offsets " + records.stream().map(Owed::offset).toList() + "; the first is "
+                + (first.isDestroyed() ? "destroyed" : "in " + first.places());
+    }
+}
