@@ -464,7 +464,7 @@ class TierOffStoriesTest {
         String mark = old + Bucket.DELETED;
         until(() -> bucket.keys(old).equals(List.of(mark)), "only the mark");
         assertThat(new String(bucket.bytes(mark), StandardCharsets.UTF_8))
-                .matches("\\{\"version\":1,\"clusterId\":\"[^\"]+\"}");
+                .matches("\\{\"version\":1,\"clusterId\":\"[^\"]+\",\"checksum\":\"[0-9a-f]{8}\"}");
         bucket.put(old + "0/late.log", new byte[1]);
         until(() -> !segments().isEmpty(), "the new topic's uploads");
         writer.finish();

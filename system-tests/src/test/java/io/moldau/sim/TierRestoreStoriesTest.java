@@ -140,9 +140,8 @@ class TierRestoreStoriesTest {
         upload(3, Map.of());
         loseDisks();
         String key = directory(world) + "0/" + RemotePartition.MANIFEST;
-        String later = new String(world.bucket().bytes(key), UTF_8)
-                .replaceFirst("\"leaderEpoch\":\\d+", "\"leaderEpoch\":5000");
-        world.bucket().put(key, later.getBytes(UTF_8));
+        world.bucket()
+                .put(key, BucketJson.write(manifest(world).next(manifest(world).clusterId(), 5000)));
         long end = manifest(world).endOffset();
         startEmpty();
         assertContinuesAt(world, end);
@@ -227,7 +226,8 @@ class TierRestoreStoriesTest {
         upload(1, Map.of());
         World next = successor();
         String key = directory(next) + TopicFile.NAME;
-        String file = new String(next.bucket().bytes(key), UTF_8);
+        // Without its checksum, as release 0.7.0 writes it.
+        String file = new String(next.bucket().bytes(key), UTF_8).replaceFirst(",\"checksum\":\"\\w+\"", "");
 
         next.bucket()
                 .put(key, file.replace("enable\":\"true", "enable\":\"false").getBytes(UTF_8));
