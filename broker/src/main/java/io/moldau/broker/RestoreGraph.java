@@ -1,5 +1,6 @@
 package io.moldau.broker;
 
+import io.moldau.broker.tier.bucket.BucketUse;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.remote.DescribeRemoteClusterHandler;
 import io.moldau.broker.api.remote.DescribeRemoteTopicsHandler;
@@ -59,7 +60,7 @@ record RestoreGraph(List<ApiHandler<?>> handlers) implements Part {
                 control.controller(),
                 control.topicPolicy(),
                 broker.metadata(),
-                ports.store());
+                new BucketUse(ports.store(), broker.loop()));
         return new RestoreGraph(List.of(
                 new DescribeRemoteTopicsHandler(topics),
                 new DescribeRemoteClusterHandler(topics),

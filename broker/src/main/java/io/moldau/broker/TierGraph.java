@@ -1,5 +1,8 @@
 package io.moldau.broker;
 
+import io.moldau.broker.partition.RefusedReplicas;
+import io.moldau.broker.tier.restore.UseNote;
+import io.moldau.broker.tier.bucket.BucketUse;
 import io.moldau.broker.control.Forwarder;
 import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.tier.Duty;
@@ -31,6 +34,8 @@ final class TierGraph implements Part {
     private final BrokerContext broker;
     private final TierPorts ports;
     private final EpochRequests epochs;
+    private final BucketUse use;
+    private final RefusedReplicas awaiting;
     private final UploadDuties uploads;
     private final RemoteReaders readers;
     private final RecallTurns recallTurns;
@@ -43,6 +48,8 @@ final class TierGraph implements Part {
         this.broker = broker;
         this.epochs =
                 new EpochRequests(new Forwarder(broker.id(), broker.listener(), broker.dialer(), broker.metadata()));
+        this.use = new BucketUse(broker.ports().store(), broker.loop());
+        this.awaiting = Resumption.alarm(broker.ports().alarms());
         this.ports = new TierPorts(
                 broker.id(),
                 broker.clusterId(),
@@ -98,8 +105,9 @@ final class TierGraph implements Part {
 
     private List<Duty> duties(TieredReplica replica) {
         List<Duty> duties = new ArrayList<>();
-        duties.add(new Resumption(replica, epochs));
+        duties.add(new Resumption(replica, epochs, use, awaiting));
         duties.addAll(uploads.of(replica));
+        duties.add(new UseNote(replica, use));
         duties.add(new Recall(replica, recallTurns, recallChecks, broker.ports().jobThreads()));
         duties.add(new Release(replica, recallChecks));
         return duties;

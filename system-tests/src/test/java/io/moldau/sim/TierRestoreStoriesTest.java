@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.broker.tier.bucket.Bucket;
 import io.moldau.broker.tier.bucket.BucketJson;
 import io.moldau.broker.tier.bucket.ClusterFile;
@@ -133,6 +134,36 @@ class TierRestoreStoriesTest {
         world.runUntil(() -> recalled.hasAllBefore(last + 1), LIMIT_MS, "all committed records");
         world.runFor(2_000);
         assertThat(topicFile(world).settings()).containsEntry(TopicTiering.ENABLE, "false");
+    }
+
+    @Test
+    void aCrashThatTakesTheProducersOfARestoredLogLosesNoMarker() {
+        world.addTieredBrokers(1, Map.of("default.replication.factor", "1", "min.insync.replicas", "1",
+            "transaction.state.log.replication.factor", "1", "transaction.state.log.min.isr", "1"));
+        world.createTieredTopic(TOPIC, 1, Map.of("segment.bytes", "370"));
+        SimTransactions transactions = world.transactions(TOPIC, 1);
+        int[] stranded = {-1};
+        world.bucket().onChange(key -> {
+            if (key.endsWith(RemotePartition.MANIFEST)) {
+                stranded[0] = lastOpenTransaction();
+            }
+        });
+        world.runUntil(() -> stranded[0] > 3, LIMIT_MS, "an upload that ends inside a transaction");
+        transactions.finish();
+        loseDisks();
+        long end = manifest(world).endOffset();
+        startEmpty();
+        world.runUntil(() -> world.endOffset(TOPIC, 0) == end + 1, LIMIT_MS, "the marker");
+        SimNode broker = world.broker(1);
+        broker.disk().flush();
+        broker.crash();
+        broker.disk().remove(SegmentFiles.path(FIRST.toString(), end, SegmentFiles.SNAPSHOT));
+        broker.disk().put(SegmentFiles.path(FIRST.toString(), end, SegmentFiles.LOG), new byte[0]);
+
+        broker.ensureRunning();
+
+        world.runUntil(() -> world.endOffset(TOPIC, 0) != NO_LEADER, LIMIT_MS, "a leader");
+        assertThat(world.endOffset(TOPIC, 0)).isEqualTo(end + 1);
     }
 
     @Test

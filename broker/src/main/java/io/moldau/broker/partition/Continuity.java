@@ -6,8 +6,9 @@ import io.moldau.config.TopicTiering;
 import java.util.List;
 
 /**
- * Whether a tiered replica may lead with the log that it has. An empty log may stand in for a lost disk, and would then
- * use the offsets of the bucket's records again. Owned by the partition's loop.
+ * Whether a tiered replica may lead with the log that it has. An empty or old log would use the offsets of the bucket's
+ * records again. A replica that has followed a leader since its log was opened, and is elected from the ISR, leads at
+ * once. Owned by the partition's loop.
  */
 public final class Continuity {
     /** What is known of the partition of an empty log. */
@@ -22,8 +23,22 @@ public final class Continuity {
     private final Log log;
     private Past past = Past.UNKNOWN;
 
+    /** Whether the log has come from the disk, and has neither led nor agreed with a leader since. */
+    private boolean fromDisk;
+
+    /** Whether something shows that the log of the awaited leadership may be short. */
+    private boolean doubtful;
+
+    /** Kept here, because the directory forgets it once the broker has registered. */
+    private final boolean lostWrites;
+
+    private boolean unchecked;
+    private boolean adopted;
+
     Continuity(Log log) {
         this.log = log;
+        this.fromDisk = log.endOffset() > 0;
+        this.lostWrites = log.dir().hasLostWrites();
     }
 
     public Past past() {
@@ -40,6 +55,7 @@ public final class Continuity {
     /** Notes where the log of a leader ends: this replica's own, or that of the leader which it follows. */
     void onLeaderAt(long offset) {
         past = offset == 0 ? Past.UNWRITTEN : Past.WRITTEN;
+        fromDisk = false;
     }
 
     /** Whether the log is empty although the partition may not be: its offsets mean nothing to a consumer. */
@@ -47,13 +63,64 @@ public final class Continuity {
         return log.endOffset() == 0 && past != Past.UNWRITTEN && isTiered();
     }
 
-    /** Whether the replica has to read the bucket before it takes this leadership. */
-    boolean needsBucket(PartitionState assigned) {
-        if (assigned.unclean() && log.sizeInBytes() == 0 && isTiered()) {
-            past = Past.WRITTEN;
-            return true;
+    /**
+     * Whether the replica has to ask the bucket before it takes this leadership.
+     *
+     * @param leads whether it leads already
+     */
+    boolean needsBucket(PartitionState assigned, boolean leads) {
+        if (leads && !(unchecked && assigned.unclean())) {
+            return false;
         }
-        return isBlank() || !strandedTransactions().isEmpty();
+        unchecked = false;
+        adopted = false;
+        doubtful = assigned.unclean()
+                || (fromDisk && (lostWrites || log.dir().wasAbsent() || log.config().isUnconfirmed()));
+        if (!isKnownInBucket()) {
+            // The topic may have been tiered, and its records not be back on the disks.
+            boolean isNamed = log.config().settings().isSet(TopicTiering.ENABLE);
+            doubtful = log.endOffset() > 0
+                    ? doubtful && isNamed
+                    : doubtful || (past != Past.UNWRITTEN && (isNamed || log.dir().wasAbsent()));
+            return doubtful && !log.config().compaction().enabled();
+        } else if (doubtful) {
+            past = Past.WRITTEN;
+        }
+        return doubtful || fromDisk || isBlank() || !strandedTransactions().isEmpty();
+    }
+
+    /** Whether the settings or the log's directory say that the partition uses the bucket. */
+    public boolean isKnownInBucket() {
+        return isTiered() || log.tier().isMarked();
+    }
+
+    /** Whether the awaited leadership waits for the bucket without a limit. Otherwise the look is a precaution. */
+    public boolean insists() {
+        return log.config().settings().getBoolean(TopicTiering.LEADER_WAITS)
+                && (doubtful || isBlank() || !strandedTransactions().isEmpty());
+    }
+
+    /** Notes that the bucket has records beyond the log's. */
+    public void doubt() {
+        doubtful = true;
+    }
+
+    /** Whether the replica leads without an answer of the bucket. */
+    public boolean isUnchecked() {
+        return unchecked;
+    }
+
+    public void setUnchecked(boolean value) {
+        unchecked = value;
+    }
+
+    /** Whether an operator has chosen this leader's log, which therefore wins over the bucket. */
+    public boolean isAdopted() {
+        return adopted;
+    }
+
+    public void setAdopted(boolean value) {
+        adopted = value;
     }
 
     /**
@@ -72,7 +139,8 @@ public final class Continuity {
     /** Whether the topic's settings have given up what the bucket has, or leave no way to read it. */
     boolean isWaived() {
         TopicTiering tiering = TopicTiering.of(log.config());
-        return !tiering.enabled() && (tiering.deleteOnDisable() || log.tier().remote() == null);
+        return (!tiering.enabled() && tiering.deleteOnDisable())
+                || (log.tier().remote() == null && (!tiering.enabled() || !insists()));
     }
 
     private boolean isTiered() {

@@ -177,7 +177,7 @@ public final class Partition {
         try {
             if (assigned.leader() != ports.brokerId()) {
                 becomeFollower(assigned);
-            } else if (leadership == null && continuity().needsBucket(assigned)) {
+            } else if (continuity().needsBucket(assigned, leadership != null)) {
                 awaitBucket(assigned);
             } else {
                 becomeLeader(assigned);
@@ -195,7 +195,9 @@ public final class Partition {
         awaited = assigned;
         parked.refuseAll();
         ports.observer().onRole(this);
-        if (log.tier().remote() == null) {
+        if (continuity().isWaived()) {
+            takeLeadership();
+        } else if (log.tier().remote() == null) {
             LOG.warn(
                     "{}: does not lead, because its records may be in a bucket, and this broker has none",
                     ports.position(log, assigned.leaderEpoch()));
@@ -247,17 +249,19 @@ public final class Partition {
     /** In a task of its own: the fetcher is in the middle of a response. */
     @SuppressWarnings("ReferenceEquality") // the same assignment, not an equal one
     private void diverge(String reason, Consumer<Divergence> onDiverged) {
-        PartitionState state = followed;
+        PartitionState state = followed != null ? followed : awaited;
         ports.loop().execute(() -> {
-            if (state != null && state == followed) {
+            if (state != null && (state == followed || state == awaited)) {
+                PartitionState next = state == awaited ? state.asUnclean() : state;
                 becomeUnassigned();
-                onDiverged.accept(new Divergence(this, state, reason));
+                onDiverged.accept(new Divergence(this, next, reason));
             }
         });
     }
 
     /**
-     * Makes a follower set its log aside, and copy the leader's. Does nothing in another role.
+     * Makes a follower set its log aside and copy the leader's; one that {@link #awaitedLeadership awaits its leadership}
+     * then continues at the bucket's end. Does nothing in another role.
      *
      * @param reason a phrase for the operator
      */

@@ -62,6 +62,11 @@ public record PartitionState(
         return replicas.size() > 1 ? ReplicaStatus.WITHOUT_LEADER : ReplicaStatus.ALONE;
     }
 
+    /** For a leader that has turned out to lack records. */
+    PartitionState asUnclean() {
+        return new PartitionState(leader, leaderEpoch, partitionEpoch, isr, replicas, adding, true);
+    }
+
     Leader asLeader() {
         return new Leader(leaderEpoch, partitionEpoch, replicas, isr, adding);
     }

@@ -7,7 +7,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /** The replicas that take no role for one reason, with the alarm that names them. Owned by the store's loop. */
-final class RefusedReplicas {
+public final class RefusedReplicas {
 
     private final Alarms alarms;
     private final String name;
@@ -16,14 +16,15 @@ final class RefusedReplicas {
     private final NavigableSet<TopicPartition> partitions = new TreeSet<>();
 
     /** @param problem a clause with {@code %s} for the partitions */
-    RefusedReplicas(Alarms alarms, String name, String problem, String remedy) {
+    public RefusedReplicas(Alarms alarms, String name, String problem, String remedy) {
         this.alarms = alarms;
         this.name = name;
         this.problem = problem;
         this.remedy = remedy;
     }
 
-    void set(TopicPartition partition, boolean refused) {
+    /** Adds or removes a replica. */
+    public void set(TopicPartition partition, boolean refused) {
         if (!(refused ? partitions.add(partition) : partitions.remove(partition))) {
             return;
         }

@@ -19,6 +19,7 @@ public record TopicTiering(
     public static final String ENABLE = "remote.storage.enable";
     public static final String COPY_DISABLE = "remote.log.copy.disable";
     public static final String DELETE_ON_DISABLE = "remote.log.delete.on.disable";
+    public static final String LEADER_WAITS = "moldau.remote.leader.wait.enable";
 
     static final String COMPACTED =
             ENABLE + "=true: a topic cannot be both tiered and compacted; it needs cleanup.policy=delete";

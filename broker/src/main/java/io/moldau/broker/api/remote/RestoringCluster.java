@@ -1,5 +1,7 @@
 package io.moldau.broker.api.remote;
 
+import java.util.stream.IntStream;
+import io.moldau.broker.tier.bucket.BucketUse;
 import io.moldau.broker.api.cluster.TopicPolicy;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataImage;
@@ -35,7 +37,7 @@ public record RestoringCluster(
         Controller controller,
         @Nullable TopicPolicy policy,
         MetadataCache metadata,
-        MetadataStore store)
+        BucketUse use)
         implements TopicRestore.Cluster {
 
     /** How long the answer waits until this broker knows the new leaders. */
@@ -60,7 +62,7 @@ public record RestoringCluster(
     @Override
     public CompletableFuture<Boolean> hasDeleted(Uuid topicId) {
         CompletableFuture<Boolean> found = new CompletableFuture<>();
-        store.read(RemoteDeletionNode.path(topicId), read -> {
+        use.store().read(RemoteDeletionNode.path(topicId), read -> {
             if (read.isDone()) {
                 found.complete(read.value().isPresent());
             } else {
@@ -68,6 +70,11 @@ public record RestoringCluster(
             }
         });
         return found;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> noteUse(Uuid topicId, int partitions) {
+        return use.note(topicId, IntStream.range(0, partitions).boxed().toList());
     }
 
     @Override

@@ -14,7 +14,7 @@ public record Disposal(@Nullable String strayReason) {
 
     /**
      * The files stay, whole, in a directory with Kafka's suffix {@code -stray} until an operator decides. A log without
-     * any batch is deleted.
+     * any batch is deleted, unless it has records in the bucket.
      */
     public static Disposal setAside(String reason) {
         return new Disposal(reason);

@@ -425,7 +425,7 @@ public final class LogStore {
 
     private void dispose(Log log, Disposal disposal, Consumer<@Nullable Throwable> done) {
         loopOf(log).execute(() -> {
-            StrayNote note = log.sizeInBytes() == 0
+            StrayNote note = log.sizeInBytes() == 0 && !log.tier().hasRemoteRecords()
                     ? null
                     : note(
                             log.partition(),

@@ -1,5 +1,6 @@
 package io.moldau.broker.tier.deletion;
 
+import io.moldau.broker.tier.bucket.BucketUse;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.TopicMetadata;
 import io.moldau.broker.tier.TierPorts;
@@ -180,19 +181,20 @@ public final class RemoteDeletions {
         return directory.sweep().thenCompose(found -> {
             if (found == TopicDirectory.Found.FOREIGN) {
                 LOG.warn("{} stays in the bucket: another cluster has taken it over", directory.prefix());
-                return remove(path);
+                return remove(path, topicId);
             } else if (found == TopicDirectory.Found.REMAINS) {
                 LOG.info("deleted the objects of the deleted topic {} in {}", topic, directory.prefix());
             } else if (deletion.swept) {
-                return directory.unmark().thenCompose(unmarked -> remove(path));
+                return directory.unmark().thenCompose(unmarked -> remove(path, topicId));
             }
             return CompletableFuture.completedFuture(false);
         });
     }
 
-    private CompletableFuture<Boolean> remove(String path) {
+    private CompletableFuture<Boolean> remove(String path, Uuid topicId) {
         List<StoreOp> delete = List.of(new StoreOp.Delete(path, StoreOp.ANY_VERSION));
-        return RemoteDeletions.<List<OpResult>>call(done -> store.commit(delete, done))
+        return new BucketUse(store, loop).forget(topicId)
+.thenCompose(forgotten -> RemoteDeletions.<List<OpResult>>call(done -> store.commit(delete, done)))
                 .thenApply(removed -> true);
     }
 

@@ -17,14 +17,14 @@ public record EpochRequests(Forwarder toController) {
     private static final int TIMEOUT_MS = 5_000;
 
     /** Completes on the controller loop, when the leader has an epoch above {@code epoch} or has lost its role. */
-    CompletableFuture<Boolean> raise(Log log, PartitionState leadership, int epoch) {
+    CompletableFuture<Boolean> raise(Log log, int leader, int leaderEpoch, int epoch) {
         var request = new OverridePartitionRequest(
                 log.partition().topic(),
                 log.partition().partition(),
                 Objects.requireNonNull(log.topicId()),
-                leadership.leaderEpoch(),
+                leaderEpoch,
                 List.of(),
-                leadership.leader(),
+                leader,
                 epoch);
         CompletableFuture<Boolean> raised = new CompletableFuture<>();
         Runnable unused = toController.forward(request, 0, TIMEOUT_MS, new Forwarder.Listener() {

@@ -1,5 +1,21 @@
 package io.moldau.broker.tier.restore;
 
+import java.util.Objects;
+import io.moldau.broker.tier.upload.Lineage;
+import io.moldau.broker.log.disk.Disk;
+import io.moldau.broker.log.disk.DiskFile;
+import io.moldau.broker.log.segment.SegmentFiles;
+import io.moldau.broker.log.producer.CorruptSnapshotException;
+import io.moldau.broker.log.producer.ProducerStates;
+import io.moldau.broker.log.RemoteLog;
+import io.moldau.broker.tier.bucket.RemotePartition;
+import io.moldau.broker.log.checkpoint.StrayAlias;
+import io.moldau.protocol.api.TopicPartition;
+import io.moldau.config.TopicTiering;
+import io.moldau.config.RemoteConfig;
+import io.moldau.protocol.runtime.Alarms;
+import io.moldau.broker.partition.RefusedReplicas;
+import io.moldau.broker.tier.bucket.BucketUse;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.producer.ActiveProducer;
 import io.moldau.broker.partition.Continuity;
@@ -20,8 +36,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a leader that has lost its records continue where the bucket ends. Until then the replica does not lead: see
- * {@link Continuity}.
+ * Compares the log of a new leader with the bucket. If the bucket reaches further, the log is set aside, and the
+ * partition continues where the bucket ends. Until then the replica does not lead: {@link Continuity} says which replica
+ * waits, and how long.
  */
 public final class Resumption implements Duty {
     private static final Logger LOG = LoggerFactory.getLogger(Resumption.class);
@@ -29,17 +46,41 @@ public final class Resumption implements Duty {
     /** The epochs that stay unused above a manifest's: clients may know later ones, of records that are lost. */
     static final int EPOCH_GAP = 1_000;
 
+    public static final String ALARM = "leader-awaits-bucket";
+
+    /** How long a leader waits for the bucket while nothing speaks against its log. */
+    private static final long BRIEF_WAIT_MS = 5_000;
+
     private final TieredReplica replica;
+    private final Continuity continuity;
     private final EpochRequests epochs;
+    private final BucketUse use;
+    private final RefusedReplicas awaiting;
     private final UnwrittenMark mark;
 
-    /** The leadership for which the controller has given a higher epoch, which is on its way. */
-    private @Nullable PartitionState superseded;
+    /** The leader epoch that is about to end: the controller has given a higher one, or the log is being set aside. */
+    private int supersededEpoch = -1;
 
-    public Resumption(TieredReplica replica, EpochRequests epochs) {
+    private boolean alarmed;
+
+    /** @param awaiting the broker's {@link #alarm}, on the loop of {@code use} */
+    public Resumption(TieredReplica replica, EpochRequests epochs, BucketUse use, RefusedReplicas awaiting) {
         this.replica = replica;
+        this.continuity = replica.partition().continuity();
         this.epochs = epochs;
-        this.mark = new UnwrittenMark(replica.log(), replica.partition().continuity());
+        this.use = use;
+        this.awaiting = awaiting;
+        this.mark = new UnwrittenMark(replica.log(), continuity);
+    }
+
+    /** Names the leaders that cannot compare their logs. */
+    public static RefusedReplicas alarm(Alarms alarms) {
+        return new RefusedReplicas(
+                alarms,
+                ALARM,
+                "%s: not served, because the log may lack records of the bucket, which cannot be read or lacks the manifest",
+                "Mount or repair the bucket, and check " + RemoteConfig.URL + "; server.log has the cause. To go on without it, set "
+                        + TopicTiering.LEADER_WAITS + "=false on the topic: new records may then get the offsets of the bucket's.");
     }
 
     @Override
@@ -48,26 +89,144 @@ public final class Resumption implements Duty {
     }
 
     @Override
+    public void onChange() {
+        PartitionState awaited = replica.partition().awaitedLeadership();
+        if (awaited == null || replica.hasEnded()) {
+            setAlarm(false);
+        } else {
+            replica.loop().schedule(BRIEF_WAIT_MS, () -> stopWaiting(awaited));
+        }
+    }
+
+    /** Leads without the bucket's answer, or else raises the alarm. */
+    private void stopWaiting(PartitionState awaited) {
+        if (!isAwaited(awaited) || !replica.log().dir().isOnline()) {
+            return;
+        } else if (continuity.insists()) {
+            setAlarm(true);
+        } else {
+            continuity.setUnchecked(!continuity.isAdopted());
+            replica.partition().takeLeadership();
+        }
+    }
+
+    private void setAlarm(boolean raised) {
+        if (alarmed != raised) {
+            alarmed = raised;
+            TopicPartition id = replica.partition().id();
+            use.loop().execute(() -> awaiting.set(id, raised));
+        }
+    }
+
+    @Override
     public @Nullable CompletableFuture<?> step() {
         CompletableFuture<?> marking = mark.step();
         PartitionState awaited = replica.partition().awaitedLeadership();
-        if (marking != null || awaited == null || awaited.equals(superseded)) {
+        if (marking != null || replica.partition().role().leaderEpoch() == supersededEpoch) {
             return marking;
-        } else if (replica.partition().continuity().past() == Continuity.Past.UNWRITTEN) {
-            replica.partition().takeLeadership();
-            return null;
+        } else if (awaited == null) {
+            return checkLate();
         }
-        return whileAwaited(awaited, replica.objects().manifest(), stored -> {
-            if (stored == null) {
-                return lead(awaited, List.of());
-            }
-            Manifest manifest = stored.manifest();
-            return (manifest.endOffset() > replica.log().endOffset() && manifest.leaderEpoch() >= awaited.leaderEpoch())
-                            || manifest.leaderEpoch() > awaited.leaderEpoch()
-                    ? raiseEpoch(awaited, manifest)
-                    : whileAwaited(
-                            awaited, skipToEnd(awaited, manifest), skipped -> endTransactions(awaited, manifest));
+        CompletableFuture<Boolean> used = continuity.isKnownInBucket() ? CompletableFuture.completedFuture(true) : isNoted();
+        return whileAwaited(awaited, used, isUsed -> isUsed ? compare(awaited) : lead(awaited, List.of()))
+                .whenComplete((led, error) -> {
+                    if (error != null) {
+                        replica.loop().execute(() -> stopWaiting(awaited));
+                    }
+                });
+    }
+
+    /** A leader that has not waited steps back if the bucket turns out to win, and it has written nothing since. */
+    private @Nullable CompletableFuture<?> checkLate() {
+        Manifest known = replica.manifests().known();
+        int epoch = replica.manifests().leaderEpoch();
+        if (!continuity.isUnchecked() || known == null || epoch < 0) {
+            return null;
+        } else if (foreign(known) == null && Lineage.isOutrun(replica.log(), known)) {
+            return raiseEpoch(epoch, known);
+        }
+        continuity.setUnchecked(false);
+        return null;
+    }
+
+    private CompletableFuture<Boolean> isNoted() {
+        return use.isNoted(Objects.requireNonNull(replica.log().topicId()), replica.partition().id().partition())
+                .whenCompleteAsync((noted, error) -> {}, replica.loop());
+    }
+
+    private CompletableFuture<Boolean> compare(PartitionState awaited) {
+        return whileAwaited(awaited, isAdopted(), adopted -> {
+            continuity.setAdopted(adopted);
+            return whileAwaited(
+                    awaited,
+                    replica.manifests().read(),
+                    manifest -> manifest == null ? withoutManifest(awaited) : compare(awaited, manifest));
         });
+    }
+
+    /** An adoption leaves an alias in the directory, and the topic unconfirmed. */
+    private CompletableFuture<Boolean> isAdopted() {
+        Log log = replica.log();
+        if (!log.config().isUnconfirmed()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        CompletableFuture<Boolean> found = new CompletableFuture<>();
+        log.inDirectory(
+                "reading the alias of",
+                (disk, directory) -> StrayAlias.read(disk, directory) != null,
+                has -> found.complete(has != null && has));
+        return found;
+    }
+
+    private CompletableFuture<Boolean> withoutManifest(PartitionState awaited) {
+        if (continuity.isAdopted()) {
+            return lead(awaited, List.of());
+        }
+        return whileAwaited(
+                awaited,
+                isNoted(),
+                noted -> noted
+                        ? refuse("is missing in " + replica.ports().store().name() + ", and the partition has had one. Check "
+                                + RemoteConfig.URL + ", and that its volume is mounted")
+                        : lead(awaited, List.of()));
+    }
+
+    private CompletableFuture<Boolean> refuse(String reason) {
+        return CompletableFuture.failedFuture(
+                new IOException(replica.objects().key(RemotePartition.MANIFEST) + " " + reason));
+    }
+
+    /** Why the manifest's records may be another cluster's; null if they are this one's. */
+    private @Nullable String foreign(Manifest manifest) {
+        return manifest.clusterId().equals(replica.ports().clusterId())
+                ? null
+                : "belongs to the cluster " + manifest.clusterId();
+    }
+
+    private CompletableFuture<Boolean> compare(PartitionState awaited, Manifest manifest) {
+        Log log = replica.log();
+        String foreign = foreign(manifest);
+        if (foreign != null) {
+            return log.endOffset() > 0 ? lead(awaited, List.of()) : refuse(foreign);
+        }
+        boolean isOutrun = !continuity.isAdopted() && Lineage.isOutrun(log, manifest);
+        if (isOutrun) {
+            continuity.doubt();
+        }
+        if (manifest.leaderEpoch() > awaited.leaderEpoch() || (isOutrun && manifest.leaderEpoch() == awaited.leaderEpoch())) {
+            return raiseEpoch(awaited.leaderEpoch(), manifest);
+        } else if (isOutrun && log.sizeInBytes() > 0) {
+            // Not deleted: only a manifest says that the bucket has these records.
+            supersededEpoch = awaited.leaderEpoch();
+            replica.partition()
+                    .copyAgain("the log ended at offset %d, and the bucket has the partition up to %d"
+                            .formatted(log.endOffset(), manifest.endOffset()));
+            return CompletableFuture.completedFuture(false);
+        }
+        return whileAwaited(
+                awaited,
+                isOutrun ? skipToEnd(awaited, manifest) : finishSkip(awaited, manifest),
+                skipped -> endTransactions(awaited, manifest));
     }
 
     private boolean isAwaited(PartitionState awaited) {
@@ -81,22 +240,19 @@ public final class Resumption implements Duty {
     }
 
     /** Before the log takes the bucket's epochs: with these it would count as newer than the metadata. */
-    private CompletableFuture<Boolean> raiseEpoch(PartitionState awaited, Manifest manifest) {
-        return epochs.raise(replica.log(), awaited, manifest.leaderEpoch() + EPOCH_GAP)
+    private CompletableFuture<Boolean> raiseEpoch(int leaderEpoch, Manifest manifest) {
+        return epochs.raise(replica.log(), replica.ports().brokerId(), leaderEpoch, manifest.leaderEpoch() + EPOCH_GAP)
                 .thenApplyAsync(
                         raised -> {
-                            superseded = awaited;
+                            supersededEpoch = leaderEpoch;
                             return false;
                         },
                         replica.loop());
     }
 
-    /** Completes when the log durably ends at the manifest's end, or beyond it. */
+    /** Completes when a log without batches durably ends at the manifest's end. */
     private CompletableFuture<Boolean> skipToEnd(PartitionState awaited, Manifest manifest) {
         Log log = replica.log();
-        if (manifest.endOffset() <= log.endOffset() || log.sizeInBytes() > 0) {
-            return onceTruncated();
-        }
         LOG.warn(
                 "{} has lost its records, and continues at offset {}, where the bucket ends",
                 log.partition(),
@@ -105,18 +261,55 @@ public final class Resumption implements Duty {
             log.truncateFullyAndStartAt(manifest.endOffset(), nowMs());
             return onceTruncated();
         }
-        return whileAwaited(awaited, replica.tail(), tail -> {
-            if (tail == null || tail.endOffset() != manifest.endOffset()) {
-                throw new UncheckedIOException(new IOException("another leader still writes the manifest"));
-            }
-            long start = Math.max(tail.startOffset(), log.logStartOffset());
-            return whileAwaited(
-                    awaited,
-                    log.tier().restartAt(tail, start, log.config().segments(), () -> isAwaited(awaited)),
-                    restarted -> restarted
-                            ? onceTruncated()
-                            : CompletableFuture.failedFuture(new IOException("the log cannot be changed")));
+        return whileAwaited(awaited, replica.tail(), tail -> restartAt(awaited, requireEnd(tail, manifest)));
+    }
+
+    /** A crash in a skip may have kept the new segment, and taken the epochs or the open transactions. */
+    private CompletableFuture<Boolean> finishSkip(PartitionState awaited, Manifest manifest) {
+        Log log = replica.log();
+        if (log.sizeInBytes() > 0
+                || !log.tier().hasRemoteRecords()
+                || manifest.endOffset() != log.endOffset()
+                || manifest.startOffset() >= manifest.endOffset()
+                || Lineage.commonEnd(log, manifest) < log.endOffset()) {
+            return onceTruncated();
+        }
+        boolean lacksEpochs = log.epochs().epochFor(log.endOffset() - 1) < 0;
+        if (!lacksEpochs && !log.producers().describe().isEmpty()) {
+            return onceTruncated();
+        }
+        return whileAwaited(awaited, replica.tail(), found -> {
+            RemoteLog.Tail tail = requireEnd(found, manifest);
+            return lacksEpochs || hasOpenTransaction(tail) ? restartAt(awaited, tail) : onceTruncated();
         });
+    }
+
+    private static boolean hasOpenTransaction(RemoteLog.Tail tail) {
+        var producers = new ProducerStates(Integer.MAX_VALUE);
+        try {
+            producers.restore(tail.producers().duplicate());
+        } catch (CorruptSnapshotException e) {
+            return false;
+        }
+        return producers.describe().stream().anyMatch(each -> each.txnFirstOffset() >= 0);
+    }
+
+    private static RemoteLog.Tail requireEnd(RemoteLog.@Nullable Tail tail, Manifest manifest) {
+        if (tail == null || tail.endOffset() != manifest.endOffset()) {
+            throw new UncheckedIOException(new IOException("another leader still writes the manifest"));
+        }
+        return tail;
+    }
+
+    private CompletableFuture<Boolean> restartAt(PartitionState awaited, RemoteLog.Tail tail) {
+        Log log = replica.log();
+        long start = Math.max(tail.startOffset(), log.logStartOffset());
+        return whileAwaited(
+                awaited,
+                log.tier().restartAt(tail, start, log.config().segments(), () -> isAwaited(awaited)),
+                restarted -> restarted
+                        ? onceTruncated()
+                        : CompletableFuture.failedFuture(new IOException("the log cannot be changed")));
     }
 
     private CompletableFuture<Boolean> onceTruncated() {
@@ -126,9 +319,38 @@ public final class Resumption implements Duty {
     }
 
     private CompletableFuture<Boolean> endTransactions(PartitionState awaited, Manifest manifest) {
-        List<ActiveProducer> stranded = replica.partition().continuity().strandedTransactions();
+        List<ActiveProducer> stranded = continuity.strandedTransactions();
+        if (stranded.isEmpty()) {
+            return lead(awaited, List.of());
+        }
         return whileAwaited(
-                awaited, LostMarkers.of(stranded, replica.objects(), manifest), markers -> lead(awaited, markers));
+                awaited,
+                forceProducers(),
+                forced -> whileAwaited(
+                        awaited,
+                        LostMarkers.of(stranded, replica.objects(), Lineage.viewOf(replica.log(), manifest)),
+                        markers -> lead(awaited, markers)));
+    }
+
+    /** A crash that kept some of the markers, but not the snapshot before them, would leave the other transactions open. */
+    private CompletableFuture<Boolean> forceProducers() {
+        long offset = replica.log().localStartOffset();
+        CompletableFuture<Boolean> forced = new CompletableFuture<>();
+        replica.log()
+                .inDirectory(
+                        "forcing a producer snapshot of",
+                        (disk, directory) -> {
+                            String path = SegmentFiles.path(directory, offset, SegmentFiles.SNAPSHOT);
+                            if (disk.exists(path)) {
+                                try (DiskFile file = disk.open(path, Disk.Access.WRITE)) {
+                                    file.force();
+                                }
+                                disk.syncDirectory(directory);
+                            }
+                            return true;
+                        },
+                        done -> forced.complete(done != null));
+        return forced;
     }
 
     private CompletableFuture<Boolean> lead(PartitionState awaited, List<TransactionMarker> markers) {

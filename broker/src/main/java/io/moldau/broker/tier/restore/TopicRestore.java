@@ -59,6 +59,9 @@ public final class TopicRestore {
         /** Whether the cluster has deleted a topic, and is yet to delete its objects. */
         CompletableFuture<Boolean> hasDeleted(Uuid topicId);
 
+        /** Notes in the metadata store that each partition of a topic has a manifest. */
+        CompletableFuture<Boolean> noteUse(Uuid topicId, int partitions);
+
         /** Fails with the controller's or a policy's refusal. */
         CompletableFuture<Boolean> create(String client, NewTopic topic, boolean validateOnly);
     }
@@ -121,7 +124,8 @@ public final class TopicRestore {
             done = done.thenCompose(valid -> takeOver(order, stored, partitions))
                     // The former owner looks at the file again after it has marked the topic as deleted.
                     .thenCompose(epoch -> namesUnlessDeleted(order)
-                            .thenCompose(still ->
+                            .thenCompose(still -> cluster.noteUse(order.topicId(), partitions))
+                            .thenCompose(noted ->
                                     cluster.create(client, inEpoch.apply(epoch + Resumption.EPOCH_GAP), false)))
                     .thenApply(created -> {
                         LOG.info("{} restores topic {} of cluster {}", client, order.topic(), file.clusterId());

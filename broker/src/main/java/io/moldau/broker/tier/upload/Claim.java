@@ -40,6 +40,9 @@ final class Claim implements Duty {
     /** The epoch in which the manifest was last read. */
     private int readEpoch = -1;
 
+    /** The epoch in which the manifest was found, or made, to agree with the log of an unconfirmed topic. */
+    private int agreedEpoch = -1;
+
     Claim(TieredReplica replica, Orphans orphans) {
         this.replica = replica;
         this.manifests = replica.manifests();
@@ -57,7 +60,7 @@ final class Claim implements Duty {
         int epoch = manifests.leaderEpoch();
         if (!Tiering.isInCharge(replica)) {
             manifests.release();
-            return null;
+            return isUnconfirmedLeader() && agreedEpoch != epoch ? agreeUnconfirmed(epoch) : null;
         } else if (manifests.claimed() != null || (readEpoch == epoch && awaitsRestore(manifests.known()))) {
             return null;
         }
@@ -87,9 +90,52 @@ final class Claim implements Duty {
         return manifests.leaderEpoch() == epoch && Tiering.isInCharge(replica);
     }
 
-    /** An empty log has no lineage that could win. */
+    private boolean isUnconfirmedLeader() {
+        return manifests.leaderEpoch() >= 0
+                && log.config().isUnconfirmed()
+                && log.dir().isOnline()
+                && replica.partition().continuity().isKnownInBucket();
+    }
+
+    /**
+     * Readers need the records of this history, also after an adoption. The step deletes nothing, so it need not wait for
+     * the settings.
+     */
+    private CompletableFuture<?> agreeUnconfirmed(int epoch) {
+        return manifests.read().thenCompose(found -> {
+            if (manifests.leaderEpoch() != epoch || awaitsRestore(found)) {
+                agreedEpoch = epoch;
+                return completedFuture(null);
+            }
+            boolean agrees = found == null || manifests.obstacle() != null || commonEnd(found) >= found.endOffset();
+            CompletableFuture<?> agreed = found == null || agrees
+                    ? completedFuture(null)
+                    : agree(found, commonEnd(found))
+                            .thenCompose(next -> manifests.leaderEpoch() == epoch
+                                    ? manifests.write(next.withReleasing(false))
+                                    : failedFuture(new IOException("the leader has changed")));
+            return agreed.thenRun(() -> agreedEpoch = epoch);
+        });
+    }
+
+    /** Also raises the log's start to what a former leader has deleted. */
+    private long commonEnd(Manifest found) {
+        long common = Lineage.commonEnd(log, found);
+        if (replica.partition().continuity().isAdopted() && common <= found.startOffset()) {
+            // The manifest's start belongs to the replaced history.
+            common = Math.max(
+                    log.logStartOffset(), Lineage.heldFrom(found, log.epochs().entries(), log.localStartOffset()));
+        }
+        // Records that this log has got at the same offsets since the deletion are others.
+        log.advanceLogStartOffset(Math.min(found.startOffset(), common));
+        return common;
+    }
+
+    /** An empty log has no lineage that could win, and a leader that has not waited for the bucket steps back. */
     private boolean awaitsRestore(@Nullable Manifest manifest) {
-        return manifest != null && log.logStartOffset() == log.endOffset() && manifest.endOffset() > log.endOffset();
+        return manifest != null
+                && ((log.logStartOffset() == log.endOffset() && manifest.endOffset() > log.endOffset())
+                        || (replica.partition().continuity().isUnchecked() && Lineage.isOutrun(log, manifest)));
     }
 
     /** The first upload creates the manifest. Completes with the bucket's end. */
@@ -104,10 +150,7 @@ final class Claim implements Duty {
             return failedFuture(
                     new IOException(replica.objects().key(RemotePartition.MANIFEST) + " is left alone: " + obstacle));
         }
-        long common = Lineage.commonEnd(log, found);
-        // A former leader has deleted records. Those that this log has got since then at the same offsets are others.
-        log.advanceLogStartOffset(Math.min(found.startOffset(), common));
-        return agree(found, common)
+        return agree(found, commonEnd(found))
                 .thenCompose(agreed -> stillLeads(epoch)
                         ? manifests.write(agreed.withReleasing(false))
                         : failedFuture(new IOException("the leader has changed")))
@@ -130,7 +173,7 @@ final class Claim implements Duty {
             // Nothing is kept below the start: the next upload begins with the batch that has it.
             List<RemoteSegment> kept = new ArrayList<>(common <= start ? List.of() : below(all, common));
             List<RemoteSegment> diverged =
-                    all.stream().filter(each -> each.endOffset() > end).toList();
+                    all.stream().filter(each -> common <= start || each.endOffset() > end).toList();
             CompletableFuture<?> cut =
                     common > start && !diverged.isEmpty() && diverged.get(0).baseOffset() < common
                             ? new SegmentCopy(replica, found)
@@ -205,8 +248,8 @@ final class Claim implements Duty {
                 .putPage(ObjectNames.page(found, replica.ports().random()), diverged)
                 .thenApply(page -> {
                     LOG.warn(
-                            "{}: the leader does not have the bucket's records from offset {} to {}, as after an unclean election."
-                                    + " They are set aside in {} until retention passes them",
+                            "{}: the leader does not have the bucket's records from offset {} to {}, as after an adoption."
+                                    + " They are set aside in {}. See moldau log strays",
                             log.partition(),
                             Math.max(common, page.baseOffset()),
                             page.endOffset() - 1,
