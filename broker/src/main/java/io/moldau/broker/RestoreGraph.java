@@ -1,6 +1,5 @@
 package io.moldau.broker;
 
-import io.moldau.broker.tier.bucket.BucketUse;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.remote.DescribeRemoteClusterHandler;
 import io.moldau.broker.api.remote.DescribeRemoteTopicsHandler;
@@ -9,6 +8,7 @@ import io.moldau.broker.api.remote.RestoringCluster;
 import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.security.acl.AclFeed;
 import io.moldau.broker.tier.bucket.Bucket;
+import io.moldau.broker.tier.bucket.BucketUse;
 import io.moldau.broker.tier.bucket.ObjectStore;
 import io.moldau.broker.tier.restore.ClusterState;
 import io.moldau.broker.tier.restore.Descriptions;

@@ -1,14 +1,13 @@
 package io.moldau.broker;
 
-import io.moldau.broker.partition.RefusedReplicas;
-import io.moldau.broker.tier.restore.UseNote;
-import io.moldau.broker.tier.bucket.BucketUse;
 import io.moldau.broker.control.Forwarder;
 import io.moldau.broker.metadata.FeatureLevels;
+import io.moldau.broker.partition.RefusedReplicas;
 import io.moldau.broker.tier.Duty;
 import io.moldau.broker.tier.TierPorts;
 import io.moldau.broker.tier.TierShard;
 import io.moldau.broker.tier.TieredReplica;
+import io.moldau.broker.tier.bucket.BucketUse;
 import io.moldau.broker.tier.bucket.ObjectStore;
 import io.moldau.broker.tier.deletion.RemoteDeletions;
 import io.moldau.broker.tier.read.CacheMetric;
@@ -20,6 +19,7 @@ import io.moldau.broker.tier.recall.RecallTurns;
 import io.moldau.broker.tier.recall.Release;
 import io.moldau.broker.tier.restore.EpochRequests;
 import io.moldau.broker.tier.restore.Resumption;
+import io.moldau.broker.tier.restore.UseNote;
 import io.moldau.broker.tier.upload.UploadDuties;
 import io.moldau.broker.tier.upload.UploadTurns;
 import io.moldau.broker.tier.watch.TierMeters;

@@ -138,8 +138,17 @@ class TierRestoreStoriesTest {
 
     @Test
     void aCrashThatTakesTheProducersOfARestoredLogLosesNoMarker() {
-        world.addTieredBrokers(1, Map.of("default.replication.factor", "1", "min.insync.replicas", "1",
-            "transaction.state.log.replication.factor", "1", "transaction.state.log.min.isr", "1"));
+        world.addTieredBrokers(
+                1,
+                Map.of(
+                        "default.replication.factor",
+                        "1",
+                        "min.insync.replicas",
+                        "1",
+                        "transaction.state.log.replication.factor",
+                        "1",
+                        "transaction.state.log.min.isr",
+                        "1"));
         world.createTieredTopic(TOPIC, 1, Map.of("segment.bytes", "370"));
         SimTransactions transactions = world.transactions(TOPIC, 1);
         int[] stranded = {-1};

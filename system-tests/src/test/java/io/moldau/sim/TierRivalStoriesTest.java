@@ -2,19 +2,18 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.EnumSource;
 import io.moldau.admin.SimAdmin;
-import io.moldau.sim.disk.SimDisk;
-import io.moldau.protocol.api.TopicPartition;
 import io.moldau.broker.tier.bucket.Bucket;
 import io.moldau.broker.tier.bucket.BucketJson;
 import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.RemotePartition;
 import io.moldau.config.TopicTiering;
+import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.bucket.BucketFault;
 import io.moldau.sim.client.SimReader;
 import io.moldau.sim.client.SimWriter;
 import io.moldau.sim.client.SimWriter.Acks;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +22,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader's log and the bucket disagree. */
@@ -241,7 +241,8 @@ class TierRivalStoriesTest {
     }
 
     private Manifest manifest() {
-        String key = Bucket.directoryOf("orders", Objects.requireNonNull(world.store().topicId("orders"))) + "0/"
+        String key = Bucket.directoryOf(
+                        "orders", Objects.requireNonNull(world.store().topicId("orders"))) + "0/"
                 + RemotePartition.MANIFEST;
         return BucketJson.read(key, world.bucket().bytes(key), Manifest.class, Manifest.VERSION);
     }

@@ -75,13 +75,15 @@ public final class Continuity {
         unchecked = false;
         adopted = false;
         doubtful = assigned.unclean()
-                || (fromDisk && (lostWrites || log.dir().wasAbsent() || log.config().isUnconfirmed()));
+                || (fromDisk
+                        && (lostWrites || log.dir().wasAbsent() || log.config().isUnconfirmed()));
         if (!isKnownInBucket()) {
             // The topic may have been tiered, and its records not be back on the disks.
             boolean isNamed = log.config().settings().isSet(TopicTiering.ENABLE);
             doubtful = log.endOffset() > 0
                     ? doubtful && isNamed
-                    : doubtful || (past != Past.UNWRITTEN && (isNamed || log.dir().wasAbsent()));
+                    : doubtful
+                            || (past != Past.UNWRITTEN && (isNamed || log.dir().wasAbsent()));
             return doubtful && !log.config().compaction().enabled();
         } else if (doubtful) {
             past = Past.WRITTEN;

@@ -1,11 +1,10 @@
 package io.moldau.broker.api.remote;
 
-import java.util.stream.IntStream;
-import io.moldau.broker.tier.bucket.BucketUse;
 import io.moldau.broker.api.cluster.TopicPolicy;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.TopicMetadata;
+import io.moldau.broker.tier.bucket.BucketUse;
 import io.moldau.broker.tier.restore.TopicRestore;
 import io.moldau.config.BrokerConfig;
 import io.moldau.controller.active.Controller;
@@ -13,7 +12,6 @@ import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.controller.cluster.TopicImage;
 import io.moldau.controller.policy.NewTopic;
 import io.moldau.controller.policy.Result;
-import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.RemoteDeletionNode;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
@@ -22,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**

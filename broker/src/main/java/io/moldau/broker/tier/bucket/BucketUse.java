@@ -6,8 +6,8 @@ import io.moldau.controller.store.RulesNode;
 import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreLayout;
 import io.moldau.controller.store.StoreOp;
-import io.moldau.protocol.wire.Uuid;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.wire.Uuid;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,8 @@ public record BucketUse(MetadataStore store, Loop loop) {
 
     /** Whether the partition has a node. */
     public CompletableFuture<Boolean> isNoted(Uuid topicId, int partition) {
-        return call(done -> store.read(path(topicId, partition), read -> done.accept(read.map(node -> node.isPresent()))));
+        return call(done ->
+                store.read(path(topicId, partition), read -> done.accept(read.map(node -> node.isPresent()))));
     }
 
     /** Creates the nodes of these partitions, as far as they do not exist. */
@@ -38,7 +39,8 @@ public record BucketUse(MetadataStore store, Loop loop) {
     /** Deletes the nodes of a deleted topic. */
     public CompletableFuture<Boolean> forget(Uuid topicId) {
         String topic = path(topicId);
-        return this.<List<String>>call(done -> store.children(topic, listed -> done.accept(unlessGone(listed, List.of()))))
+        return this.<List<String>>call(done ->
+                        store.children(topic, listed -> done.accept(unlessGone(listed, List.of()))))
                 .thenCompose(names -> {
                     CompletableFuture<Boolean> last = CompletableFuture.completedFuture(true);
                     for (String name : names) {

@@ -1,10 +1,10 @@
 package io.moldau.broker.tier.deletion;
 
-import io.moldau.broker.tier.bucket.BucketUse;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.TopicMetadata;
 import io.moldau.broker.tier.TierPorts;
 import io.moldau.broker.tier.bucket.Bucket;
+import io.moldau.broker.tier.bucket.BucketUse;
 import io.moldau.config.RemoteConfig;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.OpResult;
@@ -193,8 +193,9 @@ public final class RemoteDeletions {
 
     private CompletableFuture<Boolean> remove(String path, Uuid topicId) {
         List<StoreOp> delete = List.of(new StoreOp.Delete(path, StoreOp.ANY_VERSION));
-        return new BucketUse(store, loop).forget(topicId)
-.thenCompose(forgotten -> RemoteDeletions.<List<OpResult>>call(done -> store.commit(delete, done)))
+        return new BucketUse(store, loop)
+                .forget(topicId)
+                .thenCompose(forgotten -> RemoteDeletions.<List<OpResult>>call(done -> store.commit(delete, done)))
                 .thenApply(removed -> true);
     }
 

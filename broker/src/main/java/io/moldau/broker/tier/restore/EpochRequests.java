@@ -2,7 +2,6 @@ package io.moldau.broker.tier.restore;
 
 import io.moldau.broker.control.Forwarder;
 import io.moldau.broker.log.Log;
-import io.moldau.broker.partition.PartitionState;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.OverridePartitionRequest;

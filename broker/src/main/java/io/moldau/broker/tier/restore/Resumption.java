@@ -1,34 +1,34 @@
 package io.moldau.broker.tier.restore;
 
-import java.util.Objects;
-import io.moldau.broker.tier.upload.Lineage;
+import io.moldau.broker.log.Log;
+import io.moldau.broker.log.RemoteLog;
+import io.moldau.broker.log.checkpoint.StrayAlias;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.DiskFile;
-import io.moldau.broker.log.segment.SegmentFiles;
+import io.moldau.broker.log.producer.ActiveProducer;
 import io.moldau.broker.log.producer.CorruptSnapshotException;
 import io.moldau.broker.log.producer.ProducerStates;
-import io.moldau.broker.log.RemoteLog;
-import io.moldau.broker.tier.bucket.RemotePartition;
-import io.moldau.broker.log.checkpoint.StrayAlias;
-import io.moldau.protocol.api.TopicPartition;
-import io.moldau.config.TopicTiering;
-import io.moldau.config.RemoteConfig;
-import io.moldau.protocol.runtime.Alarms;
-import io.moldau.broker.partition.RefusedReplicas;
-import io.moldau.broker.tier.bucket.BucketUse;
-import io.moldau.broker.log.Log;
-import io.moldau.broker.log.producer.ActiveProducer;
+import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.broker.partition.Continuity;
 import io.moldau.broker.partition.PartitionState;
+import io.moldau.broker.partition.RefusedReplicas;
 import io.moldau.broker.partition.TransactionMarker;
 import io.moldau.broker.tier.Duty;
 import io.moldau.broker.tier.TieredReplica;
+import io.moldau.broker.tier.bucket.BucketUse;
 import io.moldau.broker.tier.bucket.Manifest;
+import io.moldau.broker.tier.bucket.RemotePartition;
+import io.moldau.broker.tier.upload.Lineage;
+import io.moldau.config.RemoteConfig;
+import io.moldau.config.TopicTiering;
+import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.record.RecordBatch;
+import io.moldau.protocol.runtime.Alarms;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -79,8 +79,9 @@ public final class Resumption implements Duty {
                 alarms,
                 ALARM,
                 "%s: not served, because the log may lack records of the bucket, which cannot be read or lacks the manifest",
-                "Mount or repair the bucket, and check " + RemoteConfig.URL + "; server.log has the cause. To go on without it, set "
-                        + TopicTiering.LEADER_WAITS + "=false on the topic: new records may then get the offsets of the bucket's.");
+                "Mount or repair the bucket, and check " + RemoteConfig.URL
+                        + "; server.log has the cause. To go on without it, set " + TopicTiering.LEADER_WAITS
+                        + "=false on the topic: new records may then get the offsets of the bucket's.");
     }
 
     @Override
@@ -127,7 +128,8 @@ public final class Resumption implements Duty {
         } else if (awaited == null) {
             return checkLate();
         }
-        CompletableFuture<Boolean> used = continuity.isKnownInBucket() ? CompletableFuture.completedFuture(true) : isNoted();
+        CompletableFuture<Boolean> used =
+                continuity.isKnownInBucket() ? CompletableFuture.completedFuture(true) : isNoted();
         return whileAwaited(awaited, used, isUsed -> isUsed ? compare(awaited) : lead(awaited, List.of()))
                 .whenComplete((led, error) -> {
                     if (error != null) {
@@ -150,7 +152,9 @@ public final class Resumption implements Duty {
     }
 
     private CompletableFuture<Boolean> isNoted() {
-        return use.isNoted(Objects.requireNonNull(replica.log().topicId()), replica.partition().id().partition())
+        return use.isNoted(
+                        Objects.requireNonNull(replica.log().topicId()),
+                        replica.partition().id().partition())
                 .whenCompleteAsync((noted, error) -> {}, replica.loop());
     }
 
@@ -186,8 +190,9 @@ public final class Resumption implements Duty {
                 awaited,
                 isNoted(),
                 noted -> noted
-                        ? refuse("is missing in " + replica.ports().store().name() + ", and the partition has had one. Check "
-                                + RemoteConfig.URL + ", and that its volume is mounted")
+                        ? refuse("is missing in " + replica.ports().store().name()
+                                + ", and the partition has had one. Check " + RemoteConfig.URL
+                                + ", and that its volume is mounted")
                         : lead(awaited, List.of()));
     }
 
@@ -213,7 +218,8 @@ public final class Resumption implements Duty {
         if (isOutrun) {
             continuity.doubt();
         }
-        if (manifest.leaderEpoch() > awaited.leaderEpoch() || (isOutrun && manifest.leaderEpoch() == awaited.leaderEpoch())) {
+        if (manifest.leaderEpoch() > awaited.leaderEpoch()
+                || (isOutrun && manifest.leaderEpoch() == awaited.leaderEpoch())) {
             return raiseEpoch(awaited.leaderEpoch(), manifest);
         } else if (isOutrun && log.sizeInBytes() > 0) {
             // Not deleted: only a manifest says that the bucket has these records.

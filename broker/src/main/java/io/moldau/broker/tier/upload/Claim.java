@@ -172,8 +172,9 @@ final class Claim implements Duty {
         return replica.objects().allSegments(found).thenCompose(all -> {
             // Nothing is kept below the start: the next upload begins with the batch that has it.
             List<RemoteSegment> kept = new ArrayList<>(common <= start ? List.of() : below(all, common));
-            List<RemoteSegment> diverged =
-                    all.stream().filter(each -> common <= start || each.endOffset() > end).toList();
+            List<RemoteSegment> diverged = all.stream()
+                    .filter(each -> common <= start || each.endOffset() > end)
+                    .toList();
             CompletableFuture<?> cut =
                     common > start && !diverged.isEmpty() && diverged.get(0).baseOffset() < common
                             ? new SegmentCopy(replica, found)

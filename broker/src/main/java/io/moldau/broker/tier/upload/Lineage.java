@@ -49,7 +49,8 @@ public final class Lineage {
             before = from;
             from = lowered(from, epochs, manifest.epochs(), manifest.startOffset(), manifest.endOffset());
             for (Manifest.SetAside each : manifest.setAside()) {
-                from = lowered(from, epochs, each.epochs(), startOf(each), each.page().endOffset());
+                from = lowered(
+                        from, epochs, each.epochs(), startOf(each), each.page().endOffset());
             }
         }
         return from;
@@ -66,7 +67,13 @@ public final class Lineage {
             return manifest;
         }
         return manifest.setAside().stream()
-                .filter(each -> lowered(border, epochs, each.epochs(), startOf(each), each.page().endOffset()) < border)
+                .filter(each -> lowered(
+                                border,
+                                epochs,
+                                each.epochs(),
+                                startOf(each),
+                                each.page().endOffset())
+                        < border)
                 .findFirst()
                 .map(each -> manifest.withSegments(List.of(each.page()), List.of())
                         .withOffsets(startOf(each), each.page().endOffset(), each.epochs()))
@@ -75,7 +82,9 @@ public final class Lineage {
 
     /** The first record of segments that are set aside; a user may have deleted the beginning of the first one. */
     public static long startOf(Manifest.SetAside aside) {
-        return Math.max(aside.page().baseOffset(), aside.epochs().isEmpty() ? 0 : aside.epochs().get(0).startOffset());
+        return Math.max(
+                aside.page().baseOffset(),
+                aside.epochs().isEmpty() ? 0 : aside.epochs().get(0).startOffset());
     }
 
     private static long lowered(long from, List<EpochStart> own, List<EpochStart> other, long start, long end) {

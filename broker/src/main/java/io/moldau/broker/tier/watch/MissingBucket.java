@@ -31,7 +31,8 @@ public final class MissingBucket {
             TopicPartition id = partition.id();
             boolean isMarked = !(partition.role() instanceof Role.Unassigned)
                     && (partition.log().tier().isMarked()
- || (partition.awaitedLeadership() != null && partition.continuity().isKnownInBucket()));
+                            || (partition.awaitedLeadership() != null
+                                    && partition.continuity().isKnownInBucket()));
             if (isMarked ? reported.add(id) : reported.remove(id)) {
                 loop.execute(() -> update(id, isMarked));
             }
