@@ -33,6 +33,9 @@ public record TopicFiles(String clusterId, Supplier<MetadataImage> image, Functi
     /** The keys by which the defaults of other brokers could delete restored records. */
     private static final List<String> LIMITS = List.of("cleanup.policy", "retention.bytes", "retention.ms");
 
+    /** Refused writes of a file in a row, after which the caller backs off. */
+    private static final int MAX_REFUSALS = 4;
+
     /** Whether a topic's own settings turn its tiering on or off. */
     boolean mentionsTiering(TopicMetadata topic) {
         return configs.apply(topic.name()).settings().isSet(TopicTiering.ENABLE);
@@ -106,6 +109,10 @@ public record TopicFiles(String clusterId, Supplier<MetadataImage> image, Functi
      * @return whether the bucket has that file, on its loop
      */
     CompletableFuture<Boolean> write(Bucket bucket, Uuid id, boolean mayCreate) {
+        return write(bucket, id, mayCreate, 0);
+    }
+
+    private CompletableFuture<Boolean> write(Bucket bucket, Uuid id, boolean mayCreate, int refusals) {
         String directory = Bucket.directoryOf(image.get().nameOf(id), id);
         return TopicFile.read(bucket, directory).thenCompose(stored -> {
             TopicFile wanted = describe(id);
@@ -114,12 +121,15 @@ public record TopicFiles(String clusterId, Supplier<MetadataImage> image, Functi
                 return CompletableFuture.completedFuture(false);
             } else if (stored != null && stored.file().equals(wanted)) {
                 return CompletableFuture.completedFuture(true);
+            } else if (refusals == MAX_REFUSALS) {
+                return CompletableFuture.failedFuture(new IOException(
+                        "the store keeps refusing a conditional write of " + directory + TopicFile.NAME));
             }
             String expected = stored == null ? ObjectStore.ABSENT : stored.version();
             return bucket.call(store -> store.putIf(directory + TopicFile.NAME, BucketJson.write(wanted), expected))
                     .thenCompose(version -> version != null && wanted.equals(describe(id))
                             ? CompletableFuture.completedFuture(true)
-                            : write(bucket, id, mayCreate));
+                            : write(bucket, id, mayCreate, version == null ? refusals + 1 : 0));
         });
     }
 }
