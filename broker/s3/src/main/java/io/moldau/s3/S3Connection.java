@@ -4,11 +4,21 @@ import io.moldau.broker.tier.store.Lanes;
 import io.moldau.broker.tier.store.Request;
 import io.moldau.config.StoreConfig;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Function;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -64,8 +74,14 @@ final class S3Connection implements AutoCloseable {
         // A connection for each thread, so that no kind of request waits for another. A silent one is given up in time
         // to try a second.
         Duration silence = Duration.ofMillis(Math.min(Integer.MAX_VALUE, config.timeoutMs() / 2 + 1));
-        this.http = Apache5HttpClient.builder()
-                .maxConnections(Lanes.SMALL_THREADS + config.downloads() + config.uploads() * UploadInParts.THREADS)
+        Apache5HttpClient.Builder sockets = Apache5HttpClient.builder();
+        String authorities = options().caLocation();
+        if (authorities != null) {
+            TrustManager[] trust = trusting(authorities);
+            sockets.tlsTrustManagersProvider(() -> trust);
+        }
+        this.http = sockets.maxConnections(
+                        Lanes.SMALL_THREADS + config.downloads() + config.uploads() * UploadInParts.THREADS)
                 .connectionTimeout(silence.dividedBy(2).plusMillis(1))
                 .socketTimeout(silence)
                 .expectContinueEnabled(false)
@@ -76,6 +92,25 @@ final class S3Connection implements AutoCloseable {
         } catch (SdkException e) {
             http.close();
             throw failure(e);
+        }
+    }
+
+    private static TrustManager[] trusting(String file) throws IOException {
+        try (InputStream pem = Files.newInputStream(Path.of(file))) {
+            KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
+            authorities.load(null, null);
+            for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
+                authorities.setCertificateEntry("ca-" + authorities.size(), each);
+            }
+            if (authorities.size() == 0) {
+                throw new IOException("it has no certificate");
+            }
+            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init(authorities);
+            return factory.getTrustManagers();
+        } catch (IOException | GeneralSecurityException e) {
+            throw new IOException(
+                    "moldau.remote.s3.ca.location=" + file + " is no readable file of certificates in PEM: " + e, e);
         }
     }
 
@@ -99,14 +134,28 @@ final class S3Connection implements AutoCloseable {
         }
         StoreConfig.Keys keys = settings.keys();
         if (keys != null) {
-            builder.credentialsProvider(
-                    StaticCredentialsProvider.create(AwsBasicCredentials.create(keys.id(), keys.secret())));
+            builder.credentialsProvider(StaticCredentialsProvider.create(
+                    keys.token() == null
+                            ? AwsBasicCredentials.create(keys.id(), keys.secret())
+                            : AwsSessionCredentials.create(keys.id(), keys.secret(), keys.token())));
         }
         return settings.md5() ? builder.addPlugin(LegacyMd5Plugin.create()) : builder;
     }
 
     StoreConfig.S3 settings() {
         return Objects.requireNonNull(config.s3());
+    }
+
+    StoreConfig.Options options() {
+        return settings().options();
+    }
+
+    /** A store repeats the encryption that it applies; some ignore the header. */
+    void requireEncrypted(@Nullable String answered) throws IOException {
+        String wanted = options().encryption();
+        if (wanted != null && !wanted.equals(answered)) {
+            throw new IOException("the store does not confirm moldau.remote.s3.encryption=" + wanted);
+        }
     }
 
     String bucket() {
@@ -149,15 +198,7 @@ final class S3Connection implements AutoCloseable {
             String code = Objects.requireNonNullElse(details.errorCode(), "");
             return new Refusal(refusal.statusCode(), code, details.errorMessage(), problem);
         }
-        String text = String.valueOf(problem.rawMessage());
-        // These two go on for a page.
-        if (text.startsWith("Unable to load credentials")) {
-            text = "the AWS SDK finds no credentials: set moldau.remote.s3.access.key.id and its secret, or give the"
-                    + " broker a role";
-        } else if (text.startsWith("Unable to load region")) {
-            text = "the AWS SDK finds no region: set moldau.remote.s3.region";
-        }
-        return new IOException(text, problem);
+        return new IOException(SdkReasons.explain(String.valueOf(problem.rawMessage())), problem);
     }
 
     @Override

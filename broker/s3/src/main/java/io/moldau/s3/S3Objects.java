@@ -66,12 +66,15 @@ final class S3Objects implements AutoCloseable {
     /** As {@link ObjectStore#putIf}; without a version, in any case. */
     @Nullable
     String put(Request request, String key, byte[] bytes, @Nullable String version) throws IOException {
-        boolean replaces = version != null && !version.equals(ObjectStore.ABSENT);
+        Probe fit = requireFit(request);
+        if (version == null || version.equals(ObjectStore.ABSENT)) {
+            return write(request, key, bytes, checksum(bytes), version);
+        }
         // Only a deletion between the two requests goes unnoticed then.
-        if (requireFit(request).revives() && replaces && get(request, key) == null) {
+        if (fit.revives() && get(request, key) == null) {
             return null;
         }
-        return write(request, key, bytes, checksum(bytes), version);
+        return write(request, key, bytes, checksum(bytes), fit.condition(version));
     }
 
     void upload(String key, FileRange from, Consumer<Unfinished> discard) throws IOException {
@@ -84,7 +87,8 @@ final class S3Objects implements AutoCloseable {
                     key,
                     body(from),
                     Checksum.of(from.open(), s3.settings().md5()),
-                    null);
+                    null,
+                    s3.options().storageClass());
         }
     }
 
@@ -213,11 +217,17 @@ final class S3Objects implements AutoCloseable {
     /** As {@link #put}, whether the store is fit or not. */
     @Nullable
     String write(Request request, String key, byte[] bytes, Checksum sum, @Nullable String version) throws IOException {
-        return write(request, key, RequestBody.fromBytes(bytes), sum, version);
+        return write(request, key, RequestBody.fromBytes(bytes), sum, version, null);
     }
 
     private @Nullable String write(
-            Request request, String key, RequestBody body, Checksum sum, @Nullable String version) throws IOException {
+            Request request,
+            String key,
+            RequestBody body,
+            Checksum sum,
+            @Nullable String version,
+            @Nullable String storageClass)
+            throws IOException {
         boolean isNew = ObjectStore.ABSENT.equals(version);
         try {
             var answer = s3.send(
@@ -227,10 +237,14 @@ final class S3Objects implements AutoCloseable {
                                     .key(s3.absolute(key))
                                     .checksumCRC32C(sum.crc32c())
                                     .contentMD5(sum.md5())
+                                    .serverSideEncryption(s3.options().encryption())
+                                    .ssekmsKeyId(s3.options().kmsKeyId())
+                                    .storageClass(storageClass)
                                     .ifNoneMatch(isNew ? "*" : null)
                                     .ifMatch(isNew ? null : version),
                             body));
             sum.requireConfirmed(answer.checksumCRC32C());
+            s3.requireEncrypted(answer.serverSideEncryptionAsString());
             return version(answer.eTag());
         } catch (Refusal e) {
             if (version != null && (e.status == Refusal.CONDITION_FAILED || e.isNoSuchKey())) {

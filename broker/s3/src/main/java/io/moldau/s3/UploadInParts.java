@@ -41,8 +41,12 @@ final class UploadInParts {
         ChecksumAlgorithm algorithm = s3.settings().md5() ? null : ChecksumAlgorithm.CRC32_C;
         String id = s3.send(
                         range.request(),
-                        client -> client.createMultipartUpload(upload ->
-                                upload.bucket(s3.bucket()).key(s3.absolute(key)).checksumAlgorithm(algorithm)))
+                        client -> client.createMultipartUpload(upload -> upload.bucket(s3.bucket())
+                                .key(s3.absolute(key))
+                                .checksumAlgorithm(algorithm)
+                                .serverSideEncryption(s3.options().encryption())
+                                .ssekmsKeyId(s3.options().kmsKeyId())
+                                .storageClass(s3.options().storageClass())))
                 .uploadId();
         try {
             sendAll(id, helpers);

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.DiskFile;
 import io.moldau.broker.log.file.FileDisk;
@@ -17,8 +19,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,6 +35,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
@@ -48,12 +57,15 @@ class S3StoreTest {
 
     private static final int PART_BYTES = 1000;
     private static final String CRC = "x-amz-checksum-crc32c";
+    private static final String SSE = "x-amz-server-side-encryption";
     private static final byte[] BODY = {1};
 
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final CountDownLatch end = new CountDownLatch(1);
-    private volatile Behaviour behaviour = S3StoreTest::behave;
+    private final Set<String> written = ConcurrentHashMap.newKeySet();
+    private volatile String matching = "\"1\"";
+    private volatile Behaviour behaviour = this::behave;
     private HttpServer server;
     private ObjectStore store;
     private DiskFile file;
@@ -95,6 +107,14 @@ class S3StoreTest {
         store = open(timeoutMs, md5);
     }
 
+    private void reopen(String scheme, HttpServer at, StoreConfig.Options options) {
+        store.close();
+        URI endpoint = URI.create(scheme + "://127.0.0.1:" + at.getAddress().getPort());
+        var keys = new StoreConfig.Keys("id", "secret", "token");
+        var s3 = new StoreConfig.S3("bucket", endpoint, "us-east-1", true, keys, false, PART_BYTES, options);
+        store = new S3Store(new StoreConfig("s3://bucket/p", "p/", s3, LONG_MS, 1, 1));
+    }
+
     @AfterEach
     void stop() throws IOException {
         store.close();
@@ -118,12 +138,120 @@ class S3StoreTest {
         assertThat(await(store.get("manifest"))).isNull();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"1", "\"1\""})
+    void replacesAnObjectInAStoreThatWantsTheETagAs(String form) throws Exception {
+        matching = form;
+
+        String version = await(store.putIf("manifest", BODY, ObjectStore.ABSENT));
+
+        assertThat(await(store.putIf("manifest", BODY, version))).isNotNull();
+        assertThat(await(store.putIf("manifest", BODY, "\"2\""))).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"If-Match", "If-None-Match"})
+    void writesNothingToAStoreThatRefusesEach(String condition) {
+        behaviour = exchange -> {
+            if (exchange.getRequestHeaders().containsKey(condition)) {
+                reply(exchange, 412, "<Error><Code>PreconditionFailed</Code></Error>");
+            } else {
+                behave(exchange);
+            }
+        };
+
+        failure(store.upload("segment", file, 0, 1)).hasMessageContaining("that it must accept (" + condition);
+        assertThat(written).isEmpty();
+    }
+
+    @Test
+    void sendsTheTokenAndTheEncryptionWithEachObjectAndTheStorageClassWithSegments() throws Exception {
+        Map<String, String> sent = new ConcurrentHashMap<>();
+        behaviour = exchange -> {
+            var headers = exchange.getRequestHeaders();
+            sent.put(
+                    exchange.getRequestURI().toString(),
+                    headers.getFirst("x-amz-security-token") + " " + headers.getFirst(SSE) + " "
+                            + headers.getFirst(SSE + "-aws-kms-key-id") + " "
+                            + headers.getFirst("x-amz-storage-class"));
+            behave(exchange);
+        };
+        reopen("http", server, new StoreConfig.Options(null, "aws:kms", "key", "STANDARD_IA"));
+
+        await(store.put("manifest", BODY));
+        await(store.upload("small", file, 0, 1));
+        await(store.upload("large", file, 0, 2 * PART_BYTES));
+
+        assertThat(sent)
+                .containsEntry("/bucket/p/manifest", "token aws:kms key null")
+                .containsEntry("/bucket/p/small", "token aws:kms key STANDARD_IA")
+                .containsEntry("/bucket/p/large?uploads", "token aws:kms key STANDARD_IA");
+    }
+
+    @Test
+    void uploadsNothingToAStoreThatIgnoresTheEncryption() {
+        behaviour = exchange -> behave(exchange, SSE);
+        reopen("http", server, new StoreConfig.Options(null, "AES256", null, null));
+
+        failure(store.upload("segment", file, 0, 1))
+                .hasMessageContaining("does not confirm moldau.remote.s3.encryption");
+        assertThat(written).doesNotContain("/bucket/p/segment");
+    }
+
+    @Test
+    void trustsAPrivateAuthorityOnlyIfItIsNamed(@TempDir Path directory) throws Exception {
+        Path pem = directory.resolve("ca.pem");
+        HttpsServer secure = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        secure.setHttpsConfigurator(new HttpsConfigurator(selfSigned(pem)));
+        secure.createContext("/", exchange -> {
+            try (exchange) {
+                behave(exchange);
+            }
+        });
+        secure.start();
+        try {
+            reopen("https", secure, new StoreConfig.Options(null, null, null, null));
+            failure(store.get("none")).hasMessageContaining("authority in moldau.remote.s3.ca.location");
+
+            reopen("https", secure, new StoreConfig.Options(pem + ".missing", null, null, null));
+            failure(store.get("none")).hasMessageContaining("ca.pem.missing is no readable file");
+
+            reopen("https", secure, new StoreConfig.Options(pem.toString(), null, null, null));
+            assertThat(await(store.get("none"))).isNull();
+        } finally {
+            secure.stop(0);
+        }
+    }
+
+    private static SSLContext selfSigned(Path pem) throws Exception {
+        Path file = pem.resolveSibling("store.p12");
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-keystore", file.toString()));
+        command.addAll(
+                List.of("-genkeypair -alias store -keyalg EC -dname CN=store -ext san=ip:127.0.0.1 -storepass secret"
+                        .split(" ")));
+        assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
+        char[] password = "secret".toCharArray();
+        KeyStore keys = KeyStore.getInstance(file.toFile(), password);
+        Files.writeString(
+                pem,
+                "-----BEGIN CERTIFICATE-----\n"
+                        + Base64.getMimeEncoder()
+                                .encodeToString(keys.getCertificate("store").getEncoded())
+                        + "\n-----END CERTIFICATE-----\n");
+        KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        factory.init(keys, password);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(factory.getKeyManagers(), null, null);
+        return context;
+    }
+
     @Test
     void probesAgainAfterAFailureThatShowsNothing() throws Exception {
         behaviour = exchange -> reply(exchange, 403, "<Error><Code>AccessDenied</Code></Error>");
         failure(store.put("a", BODY)).hasMessage("cannot write a in s3://bucket/p: the store answers 403 AccessDenied");
 
-        behaviour = S3StoreTest::behave;
+        behaviour = this::behave;
         await(store.put("a", BODY));
         assertThat(requests).last().isEqualTo("PUT /bucket/p/a");
     }
@@ -264,19 +392,31 @@ class S3StoreTest {
         failure(store.delete(List.of("a"))).hasMessageContaining("does not delete p/a: AccessDenied");
     }
 
-    private static void behave(HttpExchange exchange) throws IOException {
+    private void behave(HttpExchange exchange) throws IOException {
         behave(exchange, "");
     }
 
-    /** A store that keeps nothing and meets no condition, and that ignores one header. */
-    private static void behave(HttpExchange exchange, String ignored) throws IOException {
+    /** A store that keeps names alone, deletes all at once, and ignores one header. */
+    private void behave(HttpExchange exchange, String ignored) throws IOException {
         var headers = exchange.getRequestHeaders();
-        if (exchange.getRequestMethod().equals("GET")) {
+        String key = exchange.getRequestURI().getPath();
+        boolean exists = written.contains(key);
+        Map<String, Boolean> holds =
+                Map.of("If-Match", exists && matching.equals(headers.getFirst("If-Match")), "If-None-Match", !exists);
+        if (exchange.getRequestMethod().equals("GET") && !exists) {
             reply(exchange, 404, "<Error><Code>NoSuchKey</Code></Error>");
-        } else if (List.of("If-Match", "If-None-Match").stream()
-                .anyMatch(name -> headers.containsKey(name) && !name.equals(ignored))) {
+        } else if (holds.keySet().stream()
+                .anyMatch(name -> headers.containsKey(name) && !name.equals(ignored) && !holds.get(name))) {
             reply(exchange, 412, "<Error><Code>PreconditionFailed</Code></Error>");
         } else {
+            if (exchange.getRequestMethod().equals("PUT")) {
+                written.add(key);
+            } else if ("delete".equals(exchange.getRequestURI().getQuery())) {
+                written.clear();
+            }
+            if (headers.containsKey(SSE) && !ignored.equals(SSE)) {
+                exchange.getResponseHeaders().set(SSE, headers.getFirst(SSE));
+            }
             if (headers.containsKey(CRC) && !ignored.equals(CRC)) {
                 exchange.getResponseHeaders().set(CRC, headers.getFirst(CRC));
             }

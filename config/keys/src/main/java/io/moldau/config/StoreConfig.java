@@ -24,6 +24,11 @@ public record StoreConfig(String url, String path, @Nullable S3 s3, long timeout
     private static final String ENDPOINT = "moldau.remote.s3.endpoint";
     private static final String KEY_ID = "moldau.remote.s3.access.key.id";
     private static final String SECRET = "moldau.remote.s3.secret.access.key";
+    private static final String TOKEN = "moldau.remote.s3.session.token";
+    private static final String CA = "moldau.remote.s3.ca.location";
+    private static final String ENCRYPTION = "moldau.remote.s3.encryption";
+    private static final String KMS_KEY = "moldau.remote.s3.kms.key.id";
+    private static final String CLASS = "moldau.remote.s3.storage.class";
 
     /**
      * The settings {@code moldau.remote.s3.*}. What is null, the SDK finds.
@@ -37,10 +42,43 @@ public record StoreConfig(String url, String path, @Nullable S3 s3, long timeout
             boolean pathStyle,
             @Nullable Keys keys,
             boolean md5,
-            int partBytes) {}
+            int partBytes,
+            Options options) {
 
-    /** Static credentials. */
-    public record Keys(String id, String secret) {
+        /** Without further options. */
+        public S3(
+                String bucket,
+                @Nullable URI endpoint,
+                @Nullable String region,
+                boolean pathStyle,
+                @Nullable Keys keys,
+                boolean md5,
+                int partBytes) {
+            this(bucket, endpoint, region, pathStyle, keys, md5, partBytes, new Options(null, null, null, null));
+        }
+    }
+
+    /**
+     * What some stores need. Each is null if it is not set.
+     *
+     * @param caLocation a file in PEM with the only certificate authorities that are trusted for the store
+     * @param encryption the value of {@code x-amz-server-side-encryption} for every object
+     * @param storageClass of the objects that are uploaded from files
+     */
+    public record Options(
+            @Nullable String caLocation,
+            @Nullable String encryption,
+            @Nullable String kmsKeyId,
+            @Nullable String storageClass) {}
+
+    /** Static credentials; {@code token} is null unless they are those of a session. */
+    public record Keys(String id, String secret, @Nullable String token) {
+
+        /** Without a session token. */
+        public Keys(String id, String secret) {
+            this(id, secret, null);
+        }
+
         @Override
         public String toString() {
             return id;
@@ -85,6 +123,10 @@ public record StoreConfig(String url, String path, @Nullable S3 s3, long timeout
         if ((id == null) != (secret == null)) {
             throw new ConfigException(KEY_ID + " and " + SECRET + ": set both, or neither");
         }
+        String token = text(settings, TOKEN);
+        if (token != null && id == null) {
+            throw new ConfigException(TOKEN + ": needs " + KEY_ID + " and " + SECRET);
+        }
         URI endpoint = endpoint(text(settings, ENDPOINT));
         String pathStyle = text(settings, "moldau.remote.s3.path.style");
         return new S3(
@@ -92,9 +134,27 @@ public record StoreConfig(String url, String path, @Nullable S3 s3, long timeout
                 endpoint,
                 text(settings, "moldau.remote.s3.region"),
                 pathStyle == null ? endpoint != null : Boolean.parseBoolean(pathStyle),
-                id == null || secret == null ? null : new Keys(id, secret),
+                id == null || secret == null ? null : new Keys(id, secret, token),
                 settings.getString("moldau.remote.s3.checksum").equals("md5"),
-                settings.getInt("moldau.remote.s3.part.bytes"));
+                settings.getInt("moldau.remote.s3.part.bytes"),
+                options(settings, endpoint));
+    }
+
+    private static Options options(Settings settings, @Nullable URI endpoint) {
+        Options options = new Options(
+                text(settings, CA), text(settings, ENCRYPTION), text(settings, KMS_KEY), text(settings, CLASS));
+        if (options.caLocation() != null
+                && endpoint != null
+                && endpoint.getScheme().equals("http")) {
+            throw new ConfigException(CA + ": needs an " + ENDPOINT + " with https");
+        } else if (options.kmsKeyId() != null
+                && !String.valueOf(options.encryption()).startsWith("aws:kms")) {
+            throw new ConfigException(KMS_KEY + ": needs " + ENCRYPTION + "=aws:kms or aws:kms:dsse");
+        } else if (String.valueOf(options.storageClass()).matches("GLACIER|DEEP_ARCHIVE")) {
+            throw new ConfigException(CLASS + "=" + options.storageClass()
+                    + ": no consumer could read such objects; GLACIER_IR can be read");
+        }
+        return options;
     }
 
     private static @Nullable URI endpoint(@Nullable String text) {

@@ -61,10 +61,31 @@ class StoreConfigTest {
     }
 
     @Test
+    void refusesOptionsThatCouldNotWork() {
+        assertThatThrownBy(() -> s3("session.token", "t")).hasMessageContaining("needs moldau.remote.s3.access.key.id");
+        assertThatThrownBy(() -> s3("kms.key.id", "k", "encryption", "AES256")).hasMessageContaining("aws:kms");
+        assertThatThrownBy(() -> s3("storage.class", "GLACIER")).hasMessageContaining("no consumer could read");
+        assertThatThrownBy(() -> s3("ca.location", "ca.pem", "endpoint", "http://store"))
+                .hasMessageContaining("https");
+        assertThat(s3(
+                                "ca.location",
+                                "ca.pem",
+                                "encryption",
+                                "aws:kms",
+                                "kms.key.id",
+                                "k",
+                                "storage.class",
+                                "GLACIER_IR")
+                        .options())
+                .isEqualTo(new StoreConfig.Options("ca.pem", "aws:kms", "k", "GLACIER_IR"));
+    }
+
+    @Test
     void showsNoSecret() {
         assertThatThrownBy(() -> of("s3://id:hidden@logs")).hasMessageNotContaining("hidden");
         assertThatThrownBy(() -> s3("endpoint", "http://id:hidden@store")).hasMessageNotContaining("hidden");
-        assertThat(s3("access.key.id", "id", "secret.access.key", "hidden").toString())
+        assertThat(s3("access.key.id", "id", "secret.access.key", "hidden", "session.token", "hidden")
+                        .toString())
                 .doesNotContain("hidden");
     }
 
