@@ -16,6 +16,10 @@ public record ZooKeeperConfig(@Nullable String servers, String chroot, int sessi
     /** A busy machine may need this long to start an embedded server; nothing else can be wrong with it. */
     private static final int EMBEDDED_TIMEOUT_MS = 120_000;
 
+    /** Kafka's default. Moldau's shorter session is for failovers, and must not shorten the wait at a start. */
+    private static final int KAFKAS_TIMEOUT_MS = 18_000;
+
+    private static final String CONNECTION_TIMEOUT = "zookeeper.connection.timeout.ms";
     private static final Pattern CHROOT = Pattern.compile("(/[^/\\s]+)*");
 
     /** Whether the broker starts an embedded ZooKeeper, if it {@link BrokerConfig#usesZooKeeper uses one}. */
@@ -46,8 +50,14 @@ public record ZooKeeperConfig(@Nullable String servers, String chroot, int sessi
                 servers,
                 chroot,
                 settings.getInt("zookeeper.session.timeout.ms"),
-                connect == null && !settings.isSet("zookeeper.connection.timeout.ms")
-                        ? EMBEDDED_TIMEOUT_MS
-                        : settings.getInt("zookeeper.connection.timeout.ms"));
+                connectionTimeoutMs(settings, connect == null));
+    }
+
+    private static int connectionTimeoutMs(Settings settings, boolean isEmbedded) {
+        int timeoutMs = settings.getInt(CONNECTION_TIMEOUT);
+        if (settings.isSet(CONNECTION_TIMEOUT)) {
+            return timeoutMs;
+        }
+        return Math.max(timeoutMs, isEmbedded ? EMBEDDED_TIMEOUT_MS : KAFKAS_TIMEOUT_MS);
     }
 }

@@ -243,7 +243,15 @@ class BrokerConfigTest {
         assertThat(BrokerConfig.of(Map.of("zookeeper.connect", "a:1"))
                         .zooKeeper()
                         .connectionTimeoutMs())
-                .isEqualTo(6_000);
+                .isEqualTo(18_000);
+    }
+
+    @Test
+    void waitsForZooKeeperAsLongAsALongSessionLasts() {
+        assertThat(BrokerConfig.of(Map.of("zookeeper.connect", "a:1", "zookeeper.session.timeout.ms", "40000"))
+                        .zooKeeper()
+                        .connectionTimeoutMs())
+                .isEqualTo(40_000);
     }
 
     @Test
