@@ -28,7 +28,9 @@ final class Explanation {
         Throwable cause = unwrap(failure);
         if (cause instanceof UnreachableException unreachable && unreachable.isAccepted()) {
             return cause.getMessage()
-                    + "\nName the client properties of that listener with --config FILE, or another address with --bootstrap host:port";
+                    + (String.valueOf(cause.getMessage()).contains("at the first request")
+                            ? "\nTry again, or name another broker with --bootstrap host:port"
+                            : "\nName the client properties of that listener with --config FILE, or another address with --bootstrap host:port");
         }
         if (cause instanceof UnreachableException) {
             return cause.getMessage() + "\nStart one with: moldau dev\nor name another with: --bootstrap host:port";

@@ -27,7 +27,7 @@ class WrongListenerTest {
     @ParameterizedTest
     @CsvSource({
         "PLAINTEXT, 15030300020250, answers with TLS, SSL or SASL_SSL",
-        "PLAINTEXT, '', as a listener with TLS does, SSL or SASL_SSL",
+        "PLAINTEXT, '', a broker does that is starting, server.log",
         "PLAINTEXT, 485454502f312e3120343030, answers with HTTP, the port of a listener",
         "PLAINTEXT, " + VERSIONS + ", a listener with SASL, needs SASL_PLAINTEXT",
         "SSL, '', as a listener without TLS does, PLAINTEXT or SASL_PLAINTEXT"
@@ -41,7 +41,7 @@ class WrongListenerTest {
             assertThat(Explanation.of(catchThrowable(() -> Futures.await(admin.topics()))))
                     .startsWith("127.0.0.1:" + port.getLocalPort())
                     .contains(peer, advice)
-                    .doesNotContain("no broker answers", "moldau dev");
+                    .doesNotContain("no broker answers", "moldau dev", "with TLS does");
         }
     }
 

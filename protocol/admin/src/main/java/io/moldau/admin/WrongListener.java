@@ -29,8 +29,9 @@ final class WrongListener {
                     + own + ", and such a listener needs " + (sasl ? "SASL_PLAINTEXT" : "PLAINTEXT or SASL_PLAINTEXT");
         } else if (failure.cause() != null) {
             return null;
-        } else if (!tls && reason.endsWith("does not answer the first request")) {
-            return "closes the connection at the first request, as a listener with TLS does; " + needsTls;
+        } else if (reason.endsWith("does not answer the first request")) {
+            return "closes the connection at the first request, as a broker does that is starting, waits for its"
+                    + " quorum or has too many connections; its server.log names the cause";
         } else if (!sasl && reason.matches("lost the connection to .* during \\w+")) {
             return "answers, but then closes the connection " + reason.substring(reason.lastIndexOf("during "))
                     + ", as a broker does that stops or is cut off, and a listener with SASL; security.protocol is "

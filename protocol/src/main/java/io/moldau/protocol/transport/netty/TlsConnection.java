@@ -1,5 +1,6 @@
 package io.moldau.protocol.transport.netty;
 
+import io.moldau.protocol.api.ClientSoftware;
 import io.moldau.protocol.runtime.system.NettyLoop;
 import io.moldau.protocol.security.AuthenticationException;
 import io.moldau.protocol.security.EngineSource;
@@ -7,6 +8,8 @@ import io.moldau.protocol.security.Tls;
 import io.moldau.protocol.transport.ConnectionHandler;
 import io.moldau.protocol.transport.ConnectionOptions;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandler;
@@ -20,6 +23,7 @@ import io.netty.util.ReferenceCounted;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +49,12 @@ final class TlsConnection extends NettyConnection {
     private static final int ALERT = 21;
 
     private static final int HANDSHAKE = 22;
+
+    /** A fatal alert. */
+    private static final byte[] UNEXPECTED_MESSAGE = {ALERT, 3, 3, 0, 2, 2, 10};
+
+    private static final byte[] OWN_SOFTWARE =
+            ((char) (ClientSoftware.NAME.length() + 1) + ClientSoftware.NAME).getBytes(StandardCharsets.US_ASCII);
 
     /** A peer that does not read must not keep a closed connection open. */
     private static final long CLOSE_NOTIFY_MS = 100;
@@ -303,7 +313,11 @@ final class TlsConnection extends NettyConnection {
                 received = true;
                 int type = bytes.getByte(bytes.readerIndex());
                 if (type != HANDSHAKE && type != ALERT) {
-                    // Without an alert, which Kafka's Java client would take for the size of a response of 350 MB.
+                    // Kafka's Java client would take an alert for the size of a response of 350 MB. Moldau's clients
+                    // need it to tell this listener from a broker that is starting.
+                    if (dialed == null && isFromMoldau(bytes)) {
+                        context.writeAndFlush(Unpooled.wrappedBuffer(UNEXPECTED_MESSAGE));
+                    }
                     context.close();
                     end(new AuthenticationException("the peer speaks plain text, and this end TLS"));
                 }
@@ -313,6 +327,11 @@ final class TlsConnection extends NettyConnection {
             } else {
                 context.fireChannelRead(isNative() ? bytes : onHeap(bytes));
             }
+        }
+
+        /** Its first request names the software, after the name's length. */
+        private boolean isFromMoldau(ByteBuf request) {
+            return ByteBufUtil.indexOf(Unpooled.wrappedBuffer(OWN_SOFTWARE), request) >= 0;
         }
 
         /** The JDK decrypts in place; outside the heap it copies each kilobyte there and back. */

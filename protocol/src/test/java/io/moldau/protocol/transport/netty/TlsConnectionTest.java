@@ -38,6 +38,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -404,6 +405,14 @@ class TlsConnectionTest {
 
         assertThat(server.closed.get()).hasMessage("the peer speaks plain text, and this end TLS");
         assertThat(client.closed.get()).isNull();
+    }
+
+    @Test
+    void aClientOfMoldauLearnsThatThePortHasTls() throws Exception {
+        connect(tls(BROKER, Map.of()), null);
+        client.send(Unpooled.wrappedBuffer("\0\0\0\7\7moldau".getBytes(StandardCharsets.US_ASCII)));
+
+        assertThat(client.closed.get()).hasMessageContaining("the peer speaks TLS");
     }
 
     @Test
