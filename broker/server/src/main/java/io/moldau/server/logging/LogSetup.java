@@ -19,6 +19,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -64,6 +65,11 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     /** Writes the queued lines, and ends logging. To be called last before the process ends. */
     public static void close() {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+            for (var filter : context.getTurboFilterList()) {
+                if (filter instanceof RepeatLimit limit) {
+                    limit.endWindow();
+                }
+            }
             context.stop();
         }
     }
@@ -78,6 +84,12 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
 
     @Override
     public ExecutionStatus configure(LoggerContext context) {
+        if (audience != Audience.TOOL) {
+            context.addTurboFilter(new RepeatLimit(end -> {
+                var unused = context.getScheduledExecutorService()
+                        .schedule(end, RepeatLimit.WINDOW_SECONDS, TimeUnit.SECONDS);
+            }));
+        }
         if (System.getProperty("logback.configurationFile") != null) {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
