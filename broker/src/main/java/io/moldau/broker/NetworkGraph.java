@@ -37,6 +37,10 @@ record NetworkGraph(SocketServer server, TrafficRelations traffic) implements Pa
                 ports.clock(),
                 quorum.map(graph -> graph.guard(dispatcher)).orElse(dispatcher),
                 ports.heapBytes());
+        ports.disks().forEach(disk -> {
+            server.holdToDescriptors(disk.descriptors().connections());
+            disk.descriptors().onShortage(server::onDescriptorShortage);
+        });
         quorum.ifPresent(graph -> graph.disconnectWhenCutOff(server));
         Plugin<QuotaCallbackPort> callback = ports.plugins().find(QuotaCallbackPort.class);
         if (callback != null) {

@@ -102,6 +102,7 @@ final class QuorumGraph implements Part {
                 ports.clock(),
                 forQuorumAlone(handler, ports),
                 ports.heapBytes());
+        provisional.holdToDescriptors(disk.descriptors().connections());
         this.lock = disk.lock(QuorumLog.LOCK_NAME);
         try {
             provisional.start(config.network().interBroker().stream().toList(), listeners.secured());

@@ -1,5 +1,6 @@
 package io.moldau.http;
 
+import io.moldau.broker.log.file.ProcessLimits;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -7,7 +8,9 @@ import java.util.Set;
 /** Limits the connections of a port, their large bodies and their unsent bytes. On the port's loop. */
 final class PortLimits {
 
-    private static final int MAX_CONNECTIONS = 256;
+    /** Fewer under a low limit of descriptors, which the logs need. */
+    private static final int MAX_CONNECTIONS = Math.min(256, Math.max(8, ProcessLimits.connections() / 4));
+
     private static final long MAX_PENDING_BYTES = 128 << 20;
     private static final int MAX_LARGE_BODIES = 16;
 

@@ -271,6 +271,13 @@ final class ClientConnection implements ConnectionHandler {
         resume();
     }
 
+    /** Closes the connection if no request waits for its answer, and nothing has happened for this long. */
+    void closeIfIdle(long idleMs) {
+        if (connection != null && unanswered.size() == 0 && idle.idleMs() >= idleMs) {
+            closeNow();
+        }
+    }
+
     private void closeIfAnswered() {
         if (shuttingDown && unanswered.size() == 0) {
             drain();

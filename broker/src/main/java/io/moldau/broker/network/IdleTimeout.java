@@ -39,6 +39,11 @@ final class IdleTimeout {
         lastActiveMs = clock.monotonicMs();
     }
 
+    /** How long nothing has happened; 0 while the timeout is suspended. */
+    long idleMs() {
+        return isSuspended.getAsBoolean() ? 0 : clock.monotonicMs() - lastActiveMs;
+    }
+
     void cancel() {
         timer.cancel();
     }

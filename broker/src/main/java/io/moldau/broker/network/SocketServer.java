@@ -39,12 +39,19 @@ public final class SocketServer {
     /** How often connections are checked for requests that hold memory while others wait for it. */
     private static final long MEMORY_CHECK_MS = 500;
 
+    /** While the connections have all their descriptors, those that are idle this long give way to new ones. */
+    private static final long CROWDED_IDLE_MS = 10_000;
+
+    private static final long CROWDED_CHECK_MS = 2_000;
+
     private final NetworkConfig config;
     private final Transport transport;
     private final List<? extends Loop> loops;
     private final Clock clock;
     private final RequestHandler handler;
     private final ConnectionLimits limits;
+    private final DescriptorLimit descriptors;
+    private final AtomicBoolean makingRoom = new AtomicBoolean();
     private final ClientQuotas quotas;
     private final ConnectionRates rates;
     private final RequestMemory memory;
@@ -87,6 +94,7 @@ public final class SocketServer {
         this.clock = clock;
         this.handler = handler;
         this.limits = new ConnectionLimits(config);
+        this.descriptors = new DescriptorLimit(clock, limits::open);
         this.quotas = new ClientQuotas(clock, config);
         this.rates = new ConnectionRates(config, quotas);
         this.loops = loops;
@@ -204,6 +212,44 @@ public final class SocketServer {
         rates.configure(changed);
     }
 
+    /** Accepts no more than this many connections, whatever the settings allow. Any thread may call. */
+    public void holdToDescriptors(int connections) {
+        descriptors.holdTo(connections);
+    }
+
+    /** The process has run out of descriptors: closes idle connections, and accepts fewer for a time. Any thread. */
+    public void onDescriptorShortage() {
+        descriptors.onShortage();
+        makeRoom();
+    }
+
+    private void makeRoom() {
+        if (limitMs != null || !makingRoom.compareAndSet(false, true)) {
+            return;
+        }
+        LOG.warn(
+                "connections may have {} descriptors: refuses further ones, and closes those that are idle for {} s;"
+                        + " raise the limit of open files (ulimit -n)",
+                descriptors.share(),
+                CROWDED_IDLE_MS / 1000);
+        closeIdle();
+    }
+
+    /** Repeats until there is room. */
+    private void closeIdle() {
+        connections
+                .values()
+                .forEach(connection -> connection.loop().execute(() -> connection.closeIfIdle(CROWDED_IDLE_MS)));
+        Loop loop = loops.get(0);
+        loop.execute(() -> loop.schedule(CROWDED_CHECK_MS, () -> {
+            if (limitMs == null && descriptors.isReached(false)) {
+                closeIdle();
+            } else {
+                makingRoom.set(false);
+            }
+        }));
+    }
+
     /** Applies the limits that {@link HostLimits} has resolved. Any thread may call. */
     public void limitHosts(Map<String, Integer> byAddress) {
         limits.limitHosts(byAddress);
@@ -294,11 +340,20 @@ public final class SocketServer {
         return new Acceptor() {
             @Override
             public Admission admit(InetSocketAddress peer) {
-                return rates.admit(listener, peer.getAddress());
+                if (descriptors.isReached(config.isForBrokersAlone(listener))) {
+                    makeRoom();
+                    return new Admission(false, 0);
+                }
+                Admission admission = rates.admit(listener, peer.getAddress());
+                if (admission.isAdmitted()) {
+                    descriptors.onAdmitted();
+                }
+                return admission;
             }
 
             @Override
             public @Nullable ConnectionHandler accept(InetSocketAddress peer, Loop loop) {
+                descriptors.onTaken();
                 return SocketServer.this.accept(byLoop.get(loops.indexOf(loop)), peer, loop);
             }
         };

@@ -1,6 +1,7 @@
 package io.moldau.broker.log.directory;
 
 import io.moldau.broker.log.disk.DiskFullException;
+import io.moldau.broker.log.disk.NoDescriptorException;
 import io.moldau.broker.log.disk.WritesLostException;
 import java.io.IOException;
 
@@ -25,7 +26,9 @@ public record LogDirFailure(String directory, String operation, IOException caus
 
     /** What failed and what to do about it, for operators and for clients' error messages. */
     public String message() {
-        String remedy = isFull() ? "make room on its volume and restart" : "check the disk and restart";
+        String remedy = cause instanceof NoDescriptorException
+                ? "raise the limit of open files (ulimit -n) and restart"
+                : isFull() ? "make room on its volume and restart" : "check the disk and restart";
         return "log directory %s is offline: %s failed: %s; %s"
                 .formatted(directory, operation, cause.getMessage(), remedy);
     }

@@ -86,4 +86,9 @@ public interface Disk {
     default OpenLogs openLogs() {
         return OpenLogs.UNLIMITED;
     }
+
+    /** What is left for connections. */
+    default DescriptorShare descriptors() {
+        return DescriptorShare.UNLIMITED;
+    }
 }

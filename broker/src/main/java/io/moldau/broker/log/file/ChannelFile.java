@@ -62,6 +62,11 @@ final class ChannelFile implements DiskFile {
             for (long count = 1; count > 0 && done < bytes; done += count) {
                 count = channel.transferTo(position + done, bytes - done, sink);
             }
+        } catch (IOException e) {
+            if (!DiskErrors.lacksDescriptor(e)) {
+                throw e;
+            }
+            DiskFile.super.load(position, bytes);
         }
     }
 

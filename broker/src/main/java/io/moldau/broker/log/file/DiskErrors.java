@@ -28,6 +28,12 @@ final class DiskErrors {
 
     private DiskErrors() {}
 
+    /** Whether the process or the machine has no descriptor left, in the words of glibc and the BSDs, or of musl. */
+    static boolean lacksDescriptor(IOException error) {
+        String text = String.valueOf(error.getMessage());
+        return text.contains("Too many open files") || text.contains("No file descriptors available");
+    }
+
     /** The kernel reports a failed write only once, and drops its pages, even if the volume was just full. */
     static IOException syncFailed(String path, IOException error) {
         return new WritesLostException(path + ": " + error.getMessage(), error);

@@ -1,5 +1,6 @@
 package io.moldau.broker.log.file;
 
+import io.moldau.broker.log.disk.DescriptorShare;
 import io.moldau.broker.log.disk.DirectoryLock;
 import io.moldau.broker.log.disk.DirectoryLockedException;
 import io.moldau.broker.log.disk.Disk;
@@ -33,6 +34,7 @@ public final class FileDisk implements Disk {
     private static final boolean ALLOWS_UNSAFE = !"deny".equals(System.getProperty("sun.misc.unsafe.memory.access"));
 
     private final Path root;
+    private final FileOpener opener = new FileOpener();
 
     /** Of a scratch disk, the channels that may still be open; otherwise null. */
     private final @Nullable Set<FileChannel> opened;
@@ -89,8 +91,9 @@ public final class FileDisk implements Disk {
             return MappedTable.open(
                     file,
                     capacityBytes,
+                    opener,
                     () -> ALLOWS_UNSAFE && opened == null
-                            ? new ChronicleMapping(file, capacityBytes)
+                            ? opener.open(() -> new ChronicleMapping(file, capacityBytes))
                             : new BufferMapping(channel(file, Access.WRITE), capacityBytes, opened == null));
         } catch (IOException e) {
             throw DiskErrors.translate(file.toString(), e);
@@ -99,7 +102,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public List<String> list(String directory) throws IOException {
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(resolve(directory))) {
+        try (DirectoryStream<Path> entries = opener.open(() -> Files.newDirectoryStream(resolve(directory)))) {
             List<String> names = new ArrayList<>();
             for (Path entry : entries) {
                 String path = entry.toString();
@@ -231,6 +234,11 @@ public final class FileDisk implements Disk {
         return ProcessLimits.OPEN_LOGS;
     }
 
+    @Override
+    public DescriptorShare descriptors() {
+        return opener;
+    }
+
     private FileStore store() throws IOException {
         return Files.getFileStore(root);
     }
@@ -247,12 +255,12 @@ public final class FileDisk implements Disk {
         return channel;
     }
 
-    private static FileChannel openChannel(Path file, Access access) throws IOException {
+    private FileChannel openChannel(Path file, Access access) throws IOException {
         try {
-            return access == Access.READ
+            return opener.open(() -> access == Access.READ
                     ? FileChannel.open(file, StandardOpenOption.READ)
                     : FileChannel.open(
-                            file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
+                            file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE));
         } catch (IOException e) {
             throw DiskErrors.translate(file.toString(), e);
         }

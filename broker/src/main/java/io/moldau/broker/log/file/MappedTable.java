@@ -20,6 +20,7 @@ final class MappedTable implements WritableTable {
 
     private final Path file;
     private final long capacityBytes;
+    private final FileOpener opener;
     private final Mapper mapper;
 
     /** The mapping, or null before the first access. */
@@ -28,20 +29,21 @@ final class MappedTable implements WritableTable {
     /** Every page below it is allocated on disk: the file's content when it was opened, and what was reserved since. */
     private long reservedEnd;
 
-    private MappedTable(Path file, long capacityBytes, long reservedEnd, Mapper mapper) {
+    private MappedTable(Path file, long capacityBytes, long reservedEnd, FileOpener opener, Mapper mapper) {
+        this.opener = opener;
         this.mapper = mapper;
         this.file = file;
         this.capacityBytes = capacityBytes;
         this.reservedEnd = reservedEnd;
     }
 
-    static MappedTable open(Path file, long capacityBytes, Mapper mapper) throws IOException {
+    static MappedTable open(Path file, long capacityBytes, FileOpener opener, Mapper mapper) throws IOException {
         long contentBytes;
-        try (var raw = new RandomAccessFile(file.toFile(), "rw")) {
+        try (var raw = opener.open(() -> new RandomAccessFile(file.toFile(), "rw"))) {
             contentBytes = raw.length();
             raw.setLength(capacityBytes);
         }
-        return new MappedTable(file, capacityBytes, Math.min(contentBytes, capacityBytes), mapper);
+        return new MappedTable(file, capacityBytes, Math.min(contentBytes, capacityBytes), opener, mapper);
     }
 
     private Mapping bytes() throws IOException {
@@ -107,7 +109,7 @@ final class MappedTable implements WritableTable {
         if (mapped != null) {
             mapped.close();
         }
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+        try (FileChannel channel = opener.open(() -> FileChannel.open(file, StandardOpenOption.WRITE))) {
             channel.truncate(sizeBytes);
         }
     }

@@ -48,7 +48,7 @@ final class AcceptThrottle extends ChannelInboundHandlerAdapter {
 
     private void refuse(Channel socket, int delayMs) {
         refused.add(socket);
-        if (refused.size() > MAX_REFUSED) {
+        if (delayMs == 0 || refused.size() > MAX_REFUSED) {
             close(socket);
         } else {
             loop.schedule(delayMs, () -> close(socket));
