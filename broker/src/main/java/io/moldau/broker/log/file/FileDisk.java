@@ -101,6 +101,7 @@ public final class FileDisk implements Disk {
     }
 
     @Override
+    @SuppressWarnings("StreamResourceLeak") // the opener hands the stream to the try statement
     public List<String> list(String directory) throws IOException {
         try (DirectoryStream<Path> entries = opener.open(() -> Files.newDirectoryStream(resolve(directory)))) {
             List<String> names = new ArrayList<>();
