@@ -85,6 +85,16 @@ public record BrokerConfig(
                 validation.warnings());
     }
 
+    /**
+     * A copy of properties that Kafka may have run with, without the misspelt keys and without the invalid values of keys that
+     * have no effect. A key stays, and is refused later, if it protects something, names the cluster or is Moldau's own.
+     *
+     * @param warnings receives one line for each key that is left out
+     */
+    public static Map<String, String> withoutHarmlessErrors(Map<String, String> properties, Consumer<String> warnings) {
+        return ConfigValidation.withoutHarmlessErrors(properties, warnings);
+    }
+
     /** Describes topic defaults that are individually valid but contradict each other; empty if there are none. */
     public Optional<String> contradiction() {
         if (settings.getLong("log.retention.ms") == 0) {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -106,6 +107,35 @@ final class ConfigValidation {
                 warning(name + " is accepted, but has no effect in Moldau yet");
             }
         });
+    }
+
+    /** The keys without which Kafka would not start, or Moldau would found a cluster of its own. */
+    private static boolean namesCluster(String key) {
+        return key.matches("zookeeper\\.connect|process\\.roles|controller\\.quorum\\.(voters|bootstrap\\.servers)");
+    }
+
+    /** See {@link BrokerConfig#withoutHarmlessErrors}. */
+    static Map<String, String> withoutHarmlessErrors(Map<String, String> values, Consumer<String> warnings) {
+        Map<String, String> kept = new TreeMap<>(values);
+        boolean hasPlugins = !PluginConfig.namedIn(values).isEmpty();
+        new TreeMap<>(values).forEach((name, value) -> {
+            ConfigKey key = KeyTable.broker().find(name);
+            // A plug-in may read a key that resembles one of ours.
+            if (key == null ? hasPlugins : key.effect() != KeyEffect.NONE) {
+                return;
+            }
+            ConfigValidation alone = new ConfigValidation();
+            alone.values(KeyTable.broker(), Map.of(name, value));
+            String meant = key == null ? meant(KeyTable.broker(), name).orElse(name) : name;
+            if (!alone.clean()
+                    && !ALWAYS_EXACT.matcher(meant).find()
+                    && !namesCluster(meant)
+                    && !value.matches("(?s).*(SSL|SASL).*")) {
+                kept.remove(name);
+                warnings.accept("ignored: " + alone.problems.get(0));
+            }
+        });
+        return kept;
     }
 
     /** Checks one value against its key. */

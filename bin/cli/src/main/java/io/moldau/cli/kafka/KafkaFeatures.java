@@ -12,10 +12,12 @@ import io.moldau.report.Untrusted;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -28,6 +30,9 @@ public final class KafkaFeatures extends KafkaCommand {
 
     @Parameters(paramLabel = "describe|upgrade|downgrade|disable", description = "What to do")
     private String action = "";
+
+    @Mixin
+    private ControllerOption controller = new ControllerOption();
 
     @Option(
             names = "--feature",
@@ -51,6 +56,11 @@ public final class KafkaFeatures extends KafkaCommand {
     /** A command that writes to {@code console}. */
     public KafkaFeatures(Console console, AdminFactory admins) {
         super(console, admins);
+    }
+
+    @Override
+    void addTo(Map<String, String> properties, Console console) {
+        controller.addTo(properties);
     }
 
     @Override

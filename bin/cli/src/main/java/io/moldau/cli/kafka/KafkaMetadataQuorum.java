@@ -1,6 +1,7 @@
 package io.moldau.cli.kafka;
 
 import io.moldau.admin.Admin;
+import io.moldau.admin.ConfigResource;
 import io.moldau.admin.Futures;
 import io.moldau.admin.QuorumDescription;
 import io.moldau.admin.QuorumDescription.Replica;
@@ -15,6 +16,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -23,6 +25,9 @@ import picocli.CommandLine.Parameters;
 public final class KafkaMetadataQuorum extends KafkaCommand {
     @Parameters(paramLabel = "describe", description = "What to do")
     private String action = "";
+
+    @Mixin
+    private ControllerOption controller = new ControllerOption();
 
     @Option(names = "--status", description = "Print a summary")
     private boolean status;
@@ -42,12 +47,20 @@ public final class KafkaMetadataQuorum extends KafkaCommand {
     }
 
     @Override
+    void addTo(Map<String, String> properties, Console console) {
+        controller.addTo(properties);
+    }
+
+    @Override
     int run(Admin admin, Console console) {
         if (!action.equals("describe")) {
             throw new Failure(
                     action + " is not supported, only describe: change the voters with moldau quorum add or remove");
         } else if (status == replication || (status && ages)) {
             throw new Failure("describe needs either --status, or --replication with or without --human-readable");
+        }
+        if (status && printSingleNode(admin, console.out())) {
+            return 0;
         }
         QuorumDescription quorum = QuorumDescribe.require(admin);
         if (status) {
@@ -74,6 +87,21 @@ public final class KafkaMetadataQuorum extends KafkaCommand {
             table.print(console.out());
         }
         return 0;
+    }
+
+    /** Health checks ask this of a single KRaft node, whose place a broker with its own ZooKeeper takes. It has no log to show. */
+    private static boolean printSingleNode(Admin admin, PrintStream out) {
+        var cluster = Futures.await(admin.cluster());
+        if (cluster.brokers().size() != 1
+                || cluster.controller() < 0
+                || Futures.await(admin.metadataStore().quorum()).isPresent()
+                || Futures.await(admin.configs().describe(ConfigResource.broker(cluster.controller()))).stream()
+                        .anyMatch(each -> each.name().equals("zookeeper.connect") && each.value() != null)) {
+            return false;
+        }
+        out.printf("%-24s%s%n", "ClusterId:", cluster.id());
+        out.printf("%-24s%s%n", "LeaderId:", cluster.controller());
+        return true;
     }
 
     private String time(long wallMs) {

@@ -38,8 +38,7 @@ public final class BrokerStart implements Callable<Integer> {
 
     @Option(
             names = "--container",
-            description =
-                    "Also read the KAFKA_* variables, and the settings of a single KRaft node, as Apache's image does")
+            description = "Also read the KAFKA_* variables, and the settings of a KRaft node, as Apache's image does")
     private boolean container;
 
     private final Console console;
@@ -55,7 +54,8 @@ public final class BrokerStart implements Callable<Integer> {
     public Integer call() throws IOException {
         Properties properties = read(file, console::warn);
         if (container) {
-            properties.putAll(ContainerVariables.settings(console.environment()));
+            properties.putAll(ContainerVariables.settings(
+                    console.environment(), properties.stringPropertyNames(), console::warn));
         }
         BrokerRun run = new BrokerRun(console, launcher, LogSetup.Audience.BROKER);
         Map<String, String> written = BrokerConfig.merged(properties, overrides);
@@ -64,8 +64,8 @@ public final class BrokerStart implements Callable<Integer> {
         }
         Map<String, String> settings =
                 ConfigProviders.resolve(written, console.environment(), PluginLoader.CONFIG_PROVIDERS);
-        BrokerConfig config =
-                BrokerConfig.of(LogDirDefault.apply(container ? ContainerSettings.of(settings) : settings));
+        BrokerConfig config = BrokerConfig.of(
+                LogDirDefault.apply(container ? ContainerSettings.of(settings, console::warn) : settings));
         HeapReturn.start();
         run.run(config, this::announce);
         return 0;

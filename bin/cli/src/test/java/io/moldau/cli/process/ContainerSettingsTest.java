@@ -5,14 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.config.BrokerConfig;
+import io.moldau.config.Feature;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ContainerSettingsTest {
@@ -27,8 +32,142 @@ class ContainerSettingsTest {
             "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP", "BROKER:PLAINTEXT,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
             "KAFKA_INTER_BROKER_LISTENER_NAME", "BROKER"));
 
+    private final List<String> warnings = new ArrayList<>();
+
     private BrokerConfig config() {
-        return BrokerConfig.of(ContainerSettings.of(ContainerVariables.settings(environment)));
+        return BrokerConfig.of(ContainerSettings.of(settings(environment), warnings::add));
+    }
+
+    private Map<String, String> settings(Map<String, String> variables) {
+        return ContainerVariables.settings(variables, Set.of(), warnings::add);
+    }
+
+    private void set(String variables) {
+        for (String variable : variables.split(" ", -1)) {
+            String[] pair = variable.split("=", 2);
+            environment.put(pair[0], pair[1]);
+        }
+    }
+
+    private List<Integer> levels() {
+        return List.of(Feature.GROUPS, Feature.SHARE, Feature.TRANSACTIONS).stream()
+                .map(feature -> feature.allowedBy(config().settings()))
+                .toList();
+    }
+
+    @Test
+    void onlyANodeWithoutAKafkaToGoBackToHasTheFeaturesOfKafka4() {
+        assertThat(levels()).containsExactly(1, 1, 2);
+        set("KAFKA_MOLDAU_SHARE_VERSION=0 KAFKA_GROUP_COORDINATOR_REBALANCE_PROTOCOLS=classic");
+        assertThat(levels()).containsExactly(0, 0, 2);
+
+        environment.clear();
+        set("KAFKA_NODE_ID=1 KAFKA_ZOOKEEPER_CONNECT=zk:2181");
+        assertThat(levels()).containsExactly(0, 0, 0);
+        set("KAFKA_ZOOKEEPER_CONNECT= KAFKA_QUORUM_VOTERS=1@a:9092");
+        assertThat(levels()).containsExactly(0, 0, 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "KAFKA_GROUP_COORDINATOR_REBALANCE_PROTOCOLS=classic,consumer,streams",
+                "KAFKA_ZOOKEEPER_CONNECT=",
+                "KAFKA_NODE_ID=1001 KAFKA_CONTROLLER_QUORUM_VOTERS=1001@localhost:9094",
+                "KAFKA_INTER_BROKER_PROTOCOL_VERSION=latest",
+                "KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS= KAFKA_SSL_KEY_CREDENTIALS=",
+                "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=BROKER:PLAINTEXT,PLAINTEXT:PLAINTEXT"
+            })
+    void startsAsKafkaDoesWith(String variables) {
+        set(variables);
+
+        assertThat(config().zooKeeper().embedded()).isTrue();
+        assertThat(warnings).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "KAFKA_AUTO_CREATE_TOPIC_ENABLE=false",
+                "KAFKA_NUM_IO_THREADS=0",
+                "KAFKA_SSL_KEY_CREDENTIALS=absent",
+                "KAFKA_CFG_AUTO_CREATE_TOPICS_ENABLE=false"
+            })
+    void warnsOf(String variable) {
+        set(variable);
+
+        assertThat(config().topicCreation().autoCreate()).isTrue();
+        assertThat(warnings).singleElement().asString().startsWith("ignored: ");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "KAFKA_AUTHORIZER_CLASS_NAM=a | did you mean authorizer.class.name",
+                "KAFKA_SSL_CLIENT_AUT=required | did you mean ssl.client.auth",
+                "KAFKA_ADVERTISED_LISTENER=SSL://box:9093 | did you mean advertised.listeners",
+                "KAFKA_ZOOKEEPER_CONECT=zk:2181 | did you mean zookeeper.connect",
+                "KAFKA_CFG_AUTHORIZER_CLASS_NAME=a | without that protection",
+                "KAFKA_CFG_SASL_ENABLED_MECHANISMS=PLAIN | without that protection",
+                "KAFKA_CFG_LISTENERS=SASL_PLAINTEXT://:9092 | without that protection",
+                "KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP=CLIENT:SSL | without that protection",
+                "KAFKA_TLS_CLIENT_AUTH=required | KAFKA_SSL_CLIENT_AUTH",
+                "KAFKA_CFG_PROCESS_ROLES=broker | one role"
+            })
+    void dropsNoProtectionAndFoundsNoClusterByMistake(String variable, String error) {
+        environment.clear();
+        set(variable);
+
+        assertThatThrownBy(this::config).hasMessageContaining(error);
+    }
+
+    @Test
+    void bitnamisVariablesCountWhereThereAreNoOthers() {
+        environment.clear();
+        set("KAFKA_CFG_ZOOKEEPER_CONNECT=zk:2181 KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP=PLAINTEXT:PLAINTEXT,SSL:SSL");
+
+        assertThat(config().zooKeeper().servers()).isEqualTo("zk:2181");
+    }
+
+    @Test
+    void severalNodesFormAQuorumOnTheControllersListenerIfItIsProtectedAsWell() {
+        set("KAFKA_CONTROLLER_QUORUM_VOTERS=7@a:9094,8@b:9094,9@c:9094");
+
+        assertThat(config().quorum().voters()).hasToString("{7=a:9094, 8=b:9094, 9=c:9094}");
+        assertThat(config().network().interBrokerListener()).isEqualTo("CONTROLLER");
+        assertThat(config().network().advertised()).last().hasToString("CONTROLLER://a:9094");
+        assertThat(levels()).containsExactly(1, 1, 2);
+
+        set("KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=BROKER:SSL,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT");
+        assertThatThrownBy(this::config).hasMessageContaining("has PLAINTEXT and not SSL");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=BROKER:SSL,PLAINTEXT:SASL_SSL,CONTROLLER:PLAINTEXT",
+                "KAFKA_AUTHORIZER_CLASS_NAME=org.apache.kafka.metadata.authorizer.StandardAuthorizer"
+            })
+    void theControllersPortIsNoWayAround(String protection) {
+        set(protection);
+
+        assertThat(config().network().listeners().toString()).doesNotContain("9094");
+    }
+
+    @Test
+    void aValueHasTheEscapesOfAPropertiesFile() {
+        assertThat(settings(Map.of("KAFKA_SASL_JAAS_CONFIG", "module \\\n   user=a\\\\b\\,c\\nd")))
+                .containsOnly(entry("sasl.jaas.config", "module user=a\\b\\,c\nd"));
+    }
+
+    @Test
+    void theFilesOfSecretsWinWhereApachesImageReadsThem() {
+        set("KAFKA_SSL_KEYSTORE_FILENAME=a.jks KAFKA_SSL_KEYSTORE_LOCATION=/b.jks");
+        assertThat(settings(environment)).containsEntry("ssl.keystore.location", "/b.jks");
+
+        set("KAFKA_ADVERTISED_LISTENERS=SSL://box:9093");
+        assertThat(settings(environment)).containsEntry("ssl.keystore.location", "/etc/kafka/secrets/a.jks");
     }
 
     @Test
@@ -36,7 +175,8 @@ class ContainerSettingsTest {
         BrokerConfig config = config();
 
         assertThat(config.brokerId()).isEqualTo(7);
-        assertThat(config.network().listeners()).hasToString("[PLAINTEXT://0.0.0.0:9092, BROKER://0.0.0.0:9093]");
+        assertThat(config.network().listeners())
+                .hasToString("[PLAINTEXT://0.0.0.0:9092, BROKER://0.0.0.0:9093, CONTROLLER://0.0.0.0:9094]");
         assertThat(config.zooKeeper().embedded()).isTrue();
         assertThat(config.storage().directories()).containsExactly("/var/lib/kafka/data");
         assertThat(config.topicCreation().autoCreate()).isTrue();
@@ -63,7 +203,7 @@ class ContainerSettingsTest {
     @ValueSource(
             strings = {
                 "KAFKA_PROCESS_ROLES=broker",
-                "KAFKA_CONTROLLER_QUORUM_VOTERS=7@a:9094,8@b:9094",
+                "KAFKA_CONTROLLER_QUORUM_VOTERS=8@a:9094,9@b:9094",
                 "KAFKA_CONTROLLER_QUORUM_VOTERS=1@a:9094",
                 "KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=other:9094",
                 "KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=localhost:19094",
@@ -81,7 +221,7 @@ class ContainerSettingsTest {
     void variablesBecomeKeys(@TempDir Path secrets) throws IOException {
         Path password = Files.writeString(secrets.resolve("password"), "grün \r\n");
 
-        assertThat(ContainerVariables.settings(Map.of(
+        assertThat(settings(Map.of(
                         "KAFKA_LISTENER_NAME_SASL__SSL_SCRAM___SHA___512_SASL_JAAS_CONFIG", "login",
                         "KAFKA_SSL_KEYSTORE_FILENAME", "broker.jks",
                         "KAFKA_SSL_KEY_CREDENTIALS", password.toString(),
