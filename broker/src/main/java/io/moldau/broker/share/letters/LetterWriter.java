@@ -68,6 +68,10 @@ public final class LetterWriter implements DeadLetters {
         private final Consumer<Boolean> done;
         private List<Letter> left;
         private String topic = "";
+
+        /** The epoch in which the source was last seen to lead. */
+        private int epoch;
+
         private long progressMs = ports.clock().monotonicMs();
         private long pauseMs = FIRST_PAUSE_MS;
 
@@ -79,13 +83,26 @@ public final class LetterWriter implements DeadLetters {
             this.source = source;
             this.left = letters;
             this.done = done;
+            this.epoch = source.role().leaderEpoch();
+        }
+
+        /**
+         * Whether the offsets still mean the same records. A replica may truncate its log while another broker leads,
+         * and none has led between two successive epochs.
+         */
+        private boolean hasLedThroughout() {
+            if (source.role() instanceof Role.Leader leader && leader.leaderEpoch() - epoch <= 1) {
+                epoch = leader.leaderEpoch();
+                return true;
+            }
+            return false;
         }
 
         /** Writes the next batch. Settings and leaders may have changed since the last one. */
         void step(boolean isLoaded) {
             ShareSettings settings = ports.settings().apply(group);
             String wanted = settings.deadLetterTopic();
-            if (left.isEmpty() || wanted.isEmpty() || !(source.role() instanceof Role.Leader)) {
+            if (left.isEmpty() || wanted.isEmpty() || !hasLedThroughout()) {
                 ports.alarm().onEnd(group, source.id());
                 done.accept(left.isEmpty() || wanted.isEmpty());
                 return;
@@ -126,7 +143,9 @@ public final class LetterWriter implements DeadLetters {
             if (result.hasRecords()) {
                 int maxDecompressedBytes = source.log().maxConvertedBytes();
                 ports.conversionThreads().run(() -> copy(slice, batch, maxDecompressedBytes), loop, (same, failure) -> {
-                    if (failure != null) {
+                    if (!hasLedThroughout()) {
+                        step(false);
+                    } else if (failure != null) {
                         retry("the records cannot be read: " + failure);
                     } else {
                         send(target, batch);

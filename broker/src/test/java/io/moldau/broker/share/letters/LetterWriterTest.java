@@ -26,12 +26,16 @@ import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.record.RecordBatches;
 import io.moldau.protocol.record.RecordReader;
 import io.moldau.protocol.runtime.Alarms;
+import io.moldau.protocol.runtime.Background;
+import io.moldau.protocol.runtime.Loop;
 import io.moldau.sim.runtime.Timeline;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -72,10 +76,17 @@ class LetterWriterTest {
                     new LetterAlarm(broker.controllerLoop, alarms),
                     time.clock(),
                     time.background(),
-                    time.background()),
+                    new Background() {
+                        @Override
+                        public <T> void run(Callable<T> work, Loop replyTo, BiConsumer<T, Throwable> done) {
+                            time.background().run(work, replyTo, (copied, failure) -> replyTo.schedule(
+                                    copyMs, () -> done.accept(copied, failure)));
+                        }
+                    }),
             this::send);
 
     private boolean exists = true;
+    private long copyMs;
     private int requests;
     private int lostRequest = -1;
 
@@ -324,6 +335,51 @@ class LetterWriterTest {
         time.advance(1_000);
 
         assertThat(results).containsExactly(true, false);
+    }
+
+    @Test
+    void anAttemptEndsIfAnotherBrokerHasLedMeanwhile() {
+        exists = false;
+        broker.lead(TARGET);
+        produce("a=1");
+        write(new Letter(0, 0, 1, true));
+
+        // The log may have been truncated in epoch 1, and have another record at that offset.
+        broker.follow(ONE, TOPIC_ID, 1, 2, List.of(BROKER, 2), List.of(BROKER, 2));
+        broker.follow(ONE, TOPIC_ID, 2, BROKER, List.of(BROKER), List.of(BROKER, 2));
+        exists = true;
+        time.advance(1_000);
+
+        assertThat(texts()).isEmpty();
+        assertThat(results).containsExactly(false);
+    }
+
+    @Test
+    void aCopyIsDroppedIfTheLeaderChangesWhileItIsRead() {
+        broker.lead(TARGET);
+        produce("a=1");
+        copyMs = 500;
+        write(new Letter(0, 0, 1, true));
+
+        broker.follow(ONE, TOPIC_ID, 1, 2, List.of(BROKER, 2), List.of(BROKER, 2));
+        time.advance(1_000);
+
+        assertThat(texts()).isEmpty();
+        assertThat(results).containsExactly(false);
+    }
+
+    @Test
+    void anAttemptOutlastsSuccessiveEpochsOfItsLeader() {
+        exists = false;
+        broker.lead(TARGET);
+        produce("a=1");
+        write(new Letter(0, 0, 1, true));
+
+        broker.follow(ONE, TOPIC_ID, 1, BROKER, List.of(BROKER), List.of(BROKER));
+        exists = true;
+        time.advance(1_000);
+
+        assertThat(texts()).containsExactly("0 a=1");
     }
 
     private void produce(String... records) {
