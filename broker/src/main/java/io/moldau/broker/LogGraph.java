@@ -147,6 +147,11 @@ final class LogGraph implements Part {
                     // Settings that changed while the logs were being opened were not applied to them.
                     partitions.configure(topics::of);
                     return witness.compare(wasMember).thenApply(differs -> differs || report.mayHaveLostWrites());
+                })
+                .thenCompose(lostWrites -> {
+                    var read = new CompletableFuture<Boolean>();
+                    replicas.lostLogs().start(lostWrites, ports.background(), () -> read.complete(lostWrites));
+                    return read;
                 });
     }
 

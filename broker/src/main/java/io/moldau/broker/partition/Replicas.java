@@ -84,6 +84,7 @@ public final class Replicas {
     private final RefusedReplicas ahead;
     private final RefusedReplicas withoutLog;
     private final RefusedReplicas contradicted;
+    private final LostLogs lostLogs;
 
     /** The changes that wait for the one under way; each runs its argument when it ends. */
     private final Queue<Consumer<Runnable>> turns = new ArrayDeque<>();
@@ -136,11 +137,17 @@ public final class Replicas {
                 "leader-contradicts-itself",
                 "%s: not copied, because the leader's epochs contradict the records that it has sent",
                 "Elect another leader, or stop the leader, delete leader-epoch-checkpoint of the partition and start it.");
+        this.lostLogs = new LostLogs(store, alarms, loop);
         this.store = store;
         this.partitions = partitions;
         this.topicConfigs = topicConfigs;
         this.currentConfigs = currentConfigs;
         this.loop = loop;
+    }
+
+    /** The partitions that have begun anew on this broker. */
+    public LostLogs lostLogs() {
+        return lostLogs;
     }
 
     /** Adds the replicas whose logs were found on disk. They have no role until the controller assigns one. */
@@ -198,6 +205,7 @@ public final class Replicas {
      */
     public void shutDown(Runnable done) {
         stopped = true;
+        lostLogs.stop();
         List<PartitionShard> shards = partitions.shards();
         Gather.each(
                 loop,
@@ -228,7 +236,10 @@ public final class Replicas {
         }
         inTurn(
                 done -> assign(assigned, errors -> replaceOtherTopics(assigned, errors, done)),
-                (List<ErrorCode> errors) -> reply.accept(ReplicaResponses.leaderAndIsr(request, errors)));
+                (List<ErrorCode> errors) -> {
+                    lostLogs.onRequestApplied();
+                    reply.accept(ReplicaResponses.leaderAndIsr(request, errors));
+                });
     }
 
     /** A replica with its log, and what receives its outcome on the store's loop. */
@@ -263,6 +274,7 @@ public final class Replicas {
                 config -> store.create(partition, assigned.topicId(), config, assigned.replica(), (log, error) -> {
                     withoutLog.set(partition, error instanceof ApiException);
                     if (log != null) {
+                        lostLogs.onCreated(assigned);
                         applyMissedConfig(log, config);
                         apply(partitions.shardOf(partition), List.of(new RoleChange(log, assigned, done)));
                     } else {
@@ -302,6 +314,10 @@ public final class Replicas {
         ahead.set(partition, isAhead);
         if (isAhead || error == ErrorCode.FENCED_LEADER_EPOCH) {
             onLogAhead.run();
+        }
+        if (error == ErrorCode.NONE) {
+            int leader = change.assigned().state().leader();
+            lostLogs.onRole(change.log(), leader, leader == partitions.brokerId());
         }
         change.done().accept(error);
     }
@@ -646,6 +662,7 @@ public final class Replicas {
 
     private void dispose(TopicPartition id, Disposal disposal, Consumer<ErrorCode> done) {
         Stream.of(ofOtherTopics, ahead, withoutLog, contradicted).forEach(refused -> refused.set(id, false));
+        lostLogs.forget(id);
         copiedAgainIn.remove(id);
         store.delete(
                 id, disposal, error -> done.accept(error == null ? ErrorCode.NONE : ErrorCode.KAFKA_STORAGE_ERROR));

@@ -1,0 +1,224 @@
+package io.moldau.broker.partition;
+
+import io.moldau.broker.log.Log;
+import io.moldau.broker.log.checkpoint.MalformedFileException;
+import io.moldau.broker.log.checkpoint.WholeFile;
+import io.moldau.broker.log.directory.LogDir;
+import io.moldau.broker.log.directory.PartitionDirectory;
+import io.moldau.broker.log.store.LogStore;
+import io.moldau.broker.log.store.ReplicaStatus;
+import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.runtime.Alarm;
+import io.moldau.protocol.runtime.Alarms;
+import io.moldau.protocol.runtime.Background;
+import io.moldau.protocol.runtime.Loop;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The partitions that this broker leads with an empty log in place of a lost one, and their alarm. A file in the log
+ * directory lists them, so the alarm outlives a restart. It ends when an operator deletes the file, or when a mounted
+ * volume hides it. Owned by the store's loop.
+ */
+public final class LostLogs {
+    private static final Logger LOG = LoggerFactory.getLogger(LostLogs.class);
+
+    public static final String ALARM = "log-begun-anew";
+
+    /** Its first line is the version; each further one is the name of a partition's directory. */
+    public static final String FILE = ".moldau_begun_anew";
+
+    private static final String VERSION = "1";
+    private static final long LOOK_MS = 2_000;
+
+    private final LogStore store;
+    private final Alarms alarms;
+    private final Loop loop;
+
+    /** The empty logs that have replaced missing ones, until their partitions have a leader. */
+    private final Set<TopicPartition> replaced = new HashSet<>();
+
+    private final Map<LogDir, Listing> lost = new LinkedHashMap<>();
+    private boolean mayLackLogs;
+    private boolean stopped;
+
+    LostLogs(LogStore store, Alarms alarms, Loop loop) {
+        this.store = store;
+        this.alarms = alarms;
+        this.loop = loop;
+    }
+
+    /**
+     * Reads the files of earlier runs; to be called once, when the logs are open.
+     *
+     * @param lostWrites whether the disks may lack what the broker had. On intact disks, a log is missing only if the
+     *     broker has ended before it could create it
+     * @param done runs on the loop
+     */
+    public void start(boolean lostWrites, Background background, Runnable done) {
+        mayLackLogs = lostWrites;
+        List<LogDir> directories = store.directories();
+        background.run(() -> directories.stream().map(LostLogs::read).toList(), loop, (found, error) -> {
+            for (int i = 0; i < directories.size(); i++) {
+                var listing = new Listing(directories.get(i), background);
+                lost.put(listing.dir, listing);
+                if (found != null) {
+                    found.get(i).stream().filter(id -> store.find(id) != null).forEach(listing.partitions::add);
+                    listing.isChanged = listing.partitions.size() < found.get(i).size();
+                    listing.proceed();
+                }
+            }
+            report();
+            done.run();
+        });
+    }
+
+    private static List<TopicPartition> read(LogDir dir) {
+        try {
+            return !dir.isOnline() || !dir.disk().exists(FILE)
+                    ? List.of()
+                    : WholeFile.readText(dir.disk(), FILE)
+                            .lines()
+                            .skip(1)
+                            .map(PartitionDirectory::parse)
+                            .filter(Objects::nonNull)
+                            .toList();
+        } catch (IOException | MalformedFileException e) {
+            LOG.warn("cannot read {} in {}, which lists partitions that have lost their records", FILE, dir, e);
+            return List.of();
+        }
+    }
+
+    void onCreated(AssignedReplica assigned) {
+        if (mayLackLogs && assigned.replica() != ReplicaStatus.NEW) {
+            replaced.add(assigned.partition());
+        }
+    }
+
+    /** The controller's first request names every replica that the broker has had; later ones are new to it. */
+    void onRequestApplied() {
+        mayLackLogs = false;
+    }
+
+    /** A replica has taken its role. A follower gets the records again from its leader. */
+    void onRole(Log log, int leader, boolean leads) {
+        Listing listing = leader >= 0 && replaced.remove(log.partition()) && leads ? lost.get(log.dir()) : null;
+        if (listing != null) {
+            LOG.error("{} has lost its log, and no other replica has one: it leads with an empty log", log.partition());
+            listing.partitions.add(log.partition());
+            listing.onChange();
+        }
+    }
+
+    /** The replica is removed, or gets another log. */
+    void forget(TopicPartition partition) {
+        replaced.remove(partition);
+        for (Listing listing : lost.values()) {
+            if (listing.partitions.remove(partition)) {
+                listing.onChange();
+            }
+        }
+    }
+
+    void stop() {
+        stopped = true;
+    }
+
+    private void report() {
+        List<String> files = new ArrayList<>();
+        int count = 0;
+        TopicPartition named = null;
+        for (Listing listing : lost.values()) {
+            if (!listing.partitions.isEmpty()) {
+                files.add(listing.dir.name() + "/" + FILE);
+                count += listing.partitions.size();
+                // The names of internal topics sort first, and an operator looks for the others.
+                named = listing.partitions.last();
+            }
+        }
+        if (named == null) {
+            alarms.clear(ALARM);
+            return;
+        }
+        alarms.raise(
+                ALARM,
+                Alarm.Level.WARNING,
+                named + (count == 1 ? "" : " and " + (count - 1) + " more")
+                        + ": begun anew with an empty log, so the records that only this broker had are missing",
+                "If a volume is not mounted, stop the broker, move the new files away, mount it and start the broker."
+                        + " To accept the loss, delete " + String.join(" and ", files)
+                        + ", the list of these partitions.");
+    }
+
+    /** The file of one log directory. One task at a time writes it or looks for it. */
+    private final class Listing {
+        final LogDir dir;
+        final Background background;
+        final NavigableSet<TopicPartition> partitions = new TreeSet<>();
+        boolean isChanged;
+        private boolean isBusy;
+        private Loop.@Nullable Timer timer;
+
+        Listing(LogDir dir, Background background) {
+            this.dir = dir;
+            this.background = background;
+        }
+
+        void onChange() {
+            isChanged = true;
+            report();
+            proceed();
+        }
+
+        void proceed() {
+            if (isBusy || stopped || !dir.isOnline() || (!isChanged && partitions.isEmpty())) {
+                return;
+            } else if (timer != null) {
+                timer.cancel();
+            }
+            List<TopicPartition> toWrite = isChanged ? List.copyOf(partitions) : null;
+            isChanged = false;
+            isBusy = true;
+            background.run(() -> toWrite == null ? dir.disk().exists(FILE) : write(toWrite), loop, (exists, error) -> {
+                isBusy = false;
+                if (error instanceof IOException e) {
+                    dir.fail("writing " + FILE, e);
+                } else if (isChanged) {
+                    proceed();
+                } else if (Boolean.FALSE.equals(exists)) {
+                    partitions.clear();
+                    report();
+                } else {
+                    timer = loop.schedule(LOOK_MS, this::proceed);
+                }
+            });
+        }
+
+        /** Returns whether there is a file now. */
+        private boolean write(List<TopicPartition> all) throws IOException {
+            if (all.isEmpty()) {
+                dir.disk().delete(FILE);
+                return false;
+            }
+            WholeFile.replaceText(
+                    dir.disk(),
+                    FILE,
+                    all.stream()
+                            .map(PartitionDirectory::nameOf)
+                            .collect(Collectors.joining("\n", VERSION + "\n", "\n")));
+            return true;
+        }
+    }
+}
