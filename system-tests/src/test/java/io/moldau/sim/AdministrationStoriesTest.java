@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.admin.Admin;
+import io.moldau.admin.ConfigResource;
 import io.moldau.admin.SimAdmin;
 import io.moldau.controller.store.MemoryTree;
 import io.moldau.controller.store.PreferredElectionNode;
@@ -12,11 +13,13 @@ import io.moldau.controller.store.ReassignmentNode;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.runtime.Alarm;
 import io.moldau.sim.client.SimWriter;
 import io.moldau.sim.client.SimWriter.Acks;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,12 +84,47 @@ class AdministrationStoriesTest {
                 .hasMessageContaining("being deleted");
         createTopic();
         assertThat(world.store().creationOf(TOPIC)).as("the name is taken").isEqualTo(creation);
+        assertThat(waitingDeletions())
+                .singleElement()
+                .asString()
+                .contains("topic orders waits for broker " + down.id(), "moldau.lost.brokers=" + down.id());
 
         down.ensureRunning();
         world.runUntil(() -> !world.store().hasTopic(TOPIC), LIMIT_MS, "the end of the deletion");
         assertThat(holders()).isEmpty();
         createTopic();
         assertThat(world.store().creationOf(TOPIC)).isGreaterThan(creation);
+        assertThat(waitingDeletions()).isEmpty();
+    }
+
+    private List<Alarm> waitingDeletions() {
+        return world.brokers().stream()
+                .filter(SimNode::isRunning)
+                .flatMap(node -> node.alarms().raised().stream())
+                .filter(alarm -> alarm.name().equals("deletion-waiting"))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOperatorEndsADeletionThatWaitsForALostBroker(boolean onQuorum) {
+        start(onQuorum ? SimQuorum.settings(3) : Map.of());
+        world.runUntil(() -> holders().size() == 3, LIMIT_MS, "the replicas");
+        SimNode down = world.broker(controller() % 3 + 1);
+        down.kill();
+        world.runUntil(() -> world.store().inSync(ORDERS).size() == 2, LIMIT_MS, "the failover");
+        Admin admin = SimAdmin.of(world, method -> {});
+        world.records().onTopicDeletion(TOPIC);
+        admin.deleteTopic(TOPIC).join();
+
+        admin.configs()
+                .alter(ConfigResource.BROKER_DEFAULTS, Map.of("moldau.lost.brokers", "7, " + down.id()), Set.of())
+                .join();
+
+        world.runUntil(() -> !world.store().hasTopic(TOPIC), LIMIT_MS, "the end of the deletion");
+        world.runFor(1_000);
+        assertThat(waitingDeletions()).isEmpty();
+        assertThat(holders()).containsExactly(down.id());
     }
 
     @Test

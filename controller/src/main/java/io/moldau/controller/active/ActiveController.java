@@ -102,6 +102,7 @@ final class ActiveController implements Publisher.Listener {
                 context.publisher(),
                 decisions,
                 deletionWaiters,
+                context.alarms(),
                 deletesTopics,
                 context.hasBucket());
         this.rollCalls = new RollCalls(decisions, context.publisher());
@@ -171,6 +172,7 @@ final class ActiveController implements Publisher.Listener {
         decisions.end();
         rollCalls.end();
         topicWatcher.end();
+        deletions.end();
         context.publisher().close();
     }
 

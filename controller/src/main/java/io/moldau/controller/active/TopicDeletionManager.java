@@ -10,7 +10,10 @@ import io.moldau.controller.store.RemoteDeletionNode;
 import io.moldau.controller.store.RulesNode;
 import io.moldau.controller.store.StoreLayout;
 import io.moldau.controller.store.StorePaths;
+import io.moldau.protocol.runtime.Alarm;
+import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.Loop;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,13 +22,15 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the topics that are marked for deletion: first all replicas, then the topic's nodes. Live brokers delete their
  * replicas at once. The nodes stay while a broker with a replica is dead or the replica's log directory has failed: the
- * replica would otherwise come back as an orphan.
+ * replica would otherwise come back as a stray. An alarm names these deletions.
  * Lives on the controller's loop, for one controller epoch.
  */
 final class TopicDeletionManager {
@@ -33,12 +38,14 @@ final class TopicDeletionManager {
     private static final Logger LOG = LoggerFactory.getLogger(TopicDeletionManager.class);
 
     private static final long RETRY_MS = 1_000;
+    private static final String ALARM = "deletion-waiting";
 
     private final EpochReads reads;
     private final Loop loop;
     private final Publisher publisher;
     private final Decisions decisions;
     private final DeletionWaiters waiters;
+    private final Alarms alarms;
     private final boolean isEnabled;
     private final boolean hasBucket;
     private final Map<String, Attempt> attempts = new HashMap<>();
@@ -59,6 +66,7 @@ final class TopicDeletionManager {
             Publisher publisher,
             Decisions decisions,
             DeletionWaiters waiters,
+            Alarms alarms,
             boolean isEnabled,
             boolean hasBucket) {
         this.hasBucket = hasBucket;
@@ -67,6 +75,7 @@ final class TopicDeletionManager {
         this.publisher = publisher;
         this.decisions = decisions;
         this.waiters = waiters;
+        this.alarms = alarms;
         this.isEnabled = isEnabled;
     }
 
@@ -124,6 +133,48 @@ final class TopicDeletionManager {
             }
         }
         waiters.release(this::isDoneForNow);
+        report(image);
+    }
+
+    /** The controller epoch has ended. */
+    void end() {
+        alarms.clear(ALARM);
+    }
+
+    private void report(ClusterImage image) {
+        TreeSet<String> topics = new TreeSet<>();
+        Set<Integer> brokers = new TreeSet<>();
+        attempts.forEach((name, attempt) -> {
+            if (!attempt.isWhole) {
+                topics.add(name);
+                brokers.addAll(TopicDeletion.awaitedBrokers(image, Objects.requireNonNull(image.topic(name))));
+            }
+        });
+        if (topics.isEmpty()) {
+            alarms.clear(ALARM);
+            return;
+        }
+        String dead = ids(brokers.stream().filter(id -> !image.isLive(id)));
+        String live = ids(brokers.stream().filter(image::isLive));
+        List<String> remedies = new ArrayList<>();
+        if (!dead.isEmpty()) {
+            remedies.add("Start broker %s; if it is gone for good: moldau config set %s=%s --broker-defaults"
+                    .formatted(dead, ClusterImage.LOST_BROKERS, dead));
+        }
+        if (!live.isEmpty()) {
+            remedies.add("Repair or replace the failed log directory of broker " + live + ", and restart it");
+        }
+        alarms.raise(
+                ALARM,
+                Alarm.Level.WARNING,
+                "the deletion of topic " + topics.first()
+                        + (topics.size() == 1 ? "" : " and " + (topics.size() - 1) + " more")
+                        + " waits for broker " + ids(brokers.stream()) + ", so the name stays taken",
+                String.join(". ", remedies) + ".");
+    }
+
+    private static String ids(Stream<Integer> brokers) {
+        return brokers.map(String::valueOf).collect(Collectors.joining(","));
     }
 
     /** Runs {@code onDeleted} when the topic is deleted, or only its offline replicas are left; perhaps at once. */

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
@@ -54,6 +55,9 @@ public record ClusterImage(
         MapPSet<Integer> shuttingDown,
         HashPMap<Integer, MapPSet<TopicPartition>> offline) {
 
+    /** The dynamic setting with the ids of the brokers that are gone for good. */
+    public static final String LOST_BROKERS = "moldau.lost.brokers";
+
     /** A cluster without brokers and topics. */
     public static ClusterImage empty(String clusterId) {
         return new ClusterImage(
@@ -68,6 +72,15 @@ public record ClusterImage(
                 HashTreePSet.empty(),
                 HashTreePSet.empty(),
                 HashTreePMap.empty());
+    }
+
+    /** Whether a broker is down, and {@link #LOST_BROKERS} says that it does not come back. */
+    public boolean isLost(int broker) {
+        return !isLive(broker)
+                && Stream.of(ConfigEntity.broker(controllerId()), ConfigEntity.defaultBroker())
+                        .map(entity -> config(entity).getOrDefault(LOST_BROKERS, ""))
+                        .flatMap(ids -> Stream.of(ids.split(",", -1)))
+                        .anyMatch(id -> id.strip().equals(Integer.toString(broker)));
     }
 
     /** Whether a broker with this id is registered and can be reached. */

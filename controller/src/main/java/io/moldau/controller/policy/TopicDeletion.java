@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Decides on the beginning and the end of a topic's deletion. It begins with a node that marks the topic, which
@@ -89,11 +90,22 @@ public final class TopicDeletion {
         return builder.answer(true);
     }
 
-    /** Whether every replica can be deleted now: none is on a dead broker or on a failed log directory. */
+    /** Whether the deletion can end now: it {@link #awaitedBrokers awaits no broker}. */
     public static boolean isPossible(ClusterImage image, TopicImage topic) {
-        return topic.partitions().values().stream()
-                .allMatch(partition -> partition.replicas().stream()
-                        .allMatch(image.canServe(topic.name(), partition.partition())::test));
+        return awaitedBrokers(image, topic).isEmpty();
+    }
+
+    /**
+     * The brokers that cannot delete a replica now, in order: they are dead, or its log directory has failed. Without
+     * those that an operator has {@link ClusterImage#isLost given up}.
+     */
+    public static Set<Integer> awaitedBrokers(ClusterImage image, TopicImage topic) {
+        Set<Integer> awaited = new TreeSet<>();
+        topic.partitions().values().forEach(partition -> partition.replicas().stream()
+                .filter(image.canServe(topic.name(), partition.partition()).negate()::test)
+                .forEach(awaited::add));
+        awaited.removeIf(image::isLost);
+        return awaited;
     }
 
     /**
