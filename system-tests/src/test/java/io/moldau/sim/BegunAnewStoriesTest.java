@@ -56,7 +56,9 @@ class BegunAnewStoriesTest {
 
         world.invariants().suspend();
 
-        restart(node, wholeDisk ? () -> node.loseDisk(0) : () -> world.diskMistakes().remove(1, 0, "orders-0"));
+        restart(
+                node,
+                wholeDisk ? () -> node.loseDisk(0) : () -> world.diskMistakes().remove(1, 0, "orders-0"));
 
         assertThat(alarms(node)).singleElement().asString().contains("orders-0", "begun anew", FILE);
         assertThat(new String(node.disk().bytes(FILE), StandardCharsets.UTF_8))

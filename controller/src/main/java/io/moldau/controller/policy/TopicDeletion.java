@@ -101,9 +101,12 @@ public final class TopicDeletion {
      */
     public static Set<Integer> awaitedBrokers(ClusterImage image, TopicImage topic) {
         Set<Integer> awaited = new TreeSet<>();
-        topic.partitions().values().forEach(partition -> partition.replicas().stream()
-                .filter(image.canServe(topic.name(), partition.partition()).negate()::test)
-                .forEach(awaited::add));
+        topic.partitions()
+                .values()
+                .forEach(partition -> partition.replicas().stream()
+                        .filter(image.canServe(topic.name(), partition.partition())
+                                .negate()::test)
+                        .forEach(awaited::add));
         awaited.removeIf(image::isLost);
         return awaited;
     }

@@ -9,6 +9,7 @@ import io.moldau.cli.common.Failure;
 import io.moldau.config.LogMoveConfig;
 import io.moldau.report.Format;
 import io.moldau.report.Pause;
+import io.moldau.report.Untrusted;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -110,6 +111,21 @@ final class LogDirDrain {
         LogDirPlan plan = plan();
         plan.print(format, true, console.out());
         setCordon();
+        try {
+            move(plan, options, clock, pause);
+        } catch (RuntimeException e) {
+            if (isDrain) {
+                console.err()
+                        .println(directory + " of broker " + broker + " stays cordoned, and takes no new replica. Run"
+                                + " this again, or lift the cordon: moldau broker undrain " + broker + " --log-dir "
+                                + Untrusted.word(directory) + " --execute");
+            }
+            throw e;
+        }
+    }
+
+    private void move(LogDirPlan first, MoveOptions options, InstantSource clock, Pause pause) {
+        LogDirPlan plan = first;
         if (moves.removeThrottles(List.of(broker))) {
             console.err().println("Removed the throttle that an earlier move had left.");
         }

@@ -235,6 +235,7 @@ class LogDirCommandsTest {
                 .isOne();
 
         assertThat(console.err()).contains("t-0 on broker 1 is not in /c", "1 of 3 moves have failed");
+        assertThat(console.err()).contains("/a of broker 1 stays cordoned", "undrain 1 --log-dir /a --execute");
         assertThat(settings).doesNotContainKey(RATE);
     }
 

@@ -95,6 +95,14 @@ class AdviceTest {
     }
 
     @Test
+    void aWarningDoesNotSayThatClientsOfPartitionsWithoutALeaderAreServed() {
+        cluster.raise(2, new Alarm("log-missing", Alarm.Level.WARNING, "orders-0: not served", "Mount it."));
+        cluster.partition("orders", -1, List.of(2), List.of(2));
+
+        assertThat(found(HealthCheck.ALARM).effect()).contains("have no leader", "are not served");
+    }
+
+    @Test
     void brokersWithTheSameAlarmShareAFinding() {
         cluster.raise(1, NO_STORE);
         cluster.raise(3, NO_STORE);

@@ -349,6 +349,11 @@ class FaultsTest {
                     c.directories.subList(1, 3).clear();
                 }),
                 fault(
+                        DiskCheck.CORDONED_DIRECTORY,
+                        "a drain has failed",
+                        "broker 2, /data/2: the directory is cordoned, and still has",
+                        c -> c.set(2, "cordoned.log.dirs", "/data/2/", ConfigSource.DYNAMIC_BROKER_CONFIG)),
+                fault(
                         DiskCheck.FUTURE_TIMESTAMPS,
                         "records from the future",
                         "orders-0: records with timestamps in the future",

@@ -79,8 +79,12 @@ class LetterWriterTest {
                     new Background() {
                         @Override
                         public <T> void run(Callable<T> work, Loop replyTo, BiConsumer<T, Throwable> done) {
-                            time.background().run(work, replyTo, (copied, failure) -> replyTo.schedule(
-                                    copyMs, () -> done.accept(copied, failure)));
+                            time.background()
+                                    .run(
+                                            work,
+                                            replyTo,
+                                            (copied, failure) ->
+                                                    replyTo.schedule(copyMs, () -> done.accept(copied, failure)));
                         }
                     }),
             this::send);

@@ -1,11 +1,14 @@
 package io.moldau.report.health;
 
 import io.moldau.admin.ConfigValue;
+import io.moldau.admin.LogDirDescription;
 import io.moldau.config.ConfigSource;
+import io.moldau.config.LogMoveConfig;
 import io.moldau.config.TopicCreationConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,6 +87,15 @@ public record ClusterSettings(
                 .mapToLong(values -> Long.parseLong(value(values, key, "0").strip()))
                 .max()
                 .orElse(0);
+    }
+
+    /** Whether a log directory takes no new replica. A relative path starts at a directory that is unknown here. */
+    boolean isCordoned(LogDirDescription directory) {
+        return Stream.of(value(brokers.get(directory.broker()), LogMoveConfig.CORDONED, "")
+                        .split(",", -1))
+                .map(name -> name.strip().replaceFirst("^(\\./)+", "").replaceFirst("/+$", ""))
+                .anyMatch(name -> directory.path().equals(name)
+                        || (!name.isEmpty() && directory.path().endsWith("/" + name)));
     }
 
     /** The throttles in the settings of topics and in the dynamic settings of brokers. */

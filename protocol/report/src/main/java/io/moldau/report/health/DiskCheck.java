@@ -1,6 +1,7 @@
 package io.moldau.report.health;
 
 import static io.moldau.report.health.Check.some;
+import static io.moldau.report.health.Severity.ADVICE;
 import static io.moldau.report.health.Severity.RISK;
 
 import io.moldau.admin.LogDirDescription;
@@ -43,6 +44,27 @@ enum DiskCheck implements Check {
                             "a broker whose disk is full stops accepting records",
                             moreRoom(directory));
                 }
+            }
+        }
+    },
+    CORDONED_DIRECTORY {
+        @Override
+        public void examine(Facts facts, Findings findings) {
+            for (LogDirDescription directory : facts.directories()) {
+                if (!facts.settings().isCordoned(directory)) {
+                    continue;
+                }
+                String options = directory.broker() + " --log-dir " + Untrusted.word(directory.path()) + " --execute";
+                int replicas = directory.replicas().size();
+                findings.add(
+                        replicas == 0 ? ADVICE : RISK,
+                        where(directory) + ": the directory is cordoned, and "
+                                + (replicas == 0 ? "empty" : "still has " + replicas + " of the broker's replicas"),
+                        "new replicas go to the broker's other directories, which fill sooner",
+                        (replicas == 0
+                                        ? "stop the broker, and take the directory out of log.dirs"
+                                        : "finish the drain: moldau broker drain " + options)
+                                + "; or lift the cordon: moldau broker undrain " + options);
             }
         }
     },

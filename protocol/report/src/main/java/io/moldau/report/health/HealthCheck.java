@@ -38,12 +38,21 @@ enum HealthCheck implements Check {
                     alarm.level() == Alarm.Level.WARNING ? DEGRADED : BROKEN,
                     (brokers.size() == 1 ? "broker " : "brokers ") + some(brokers) + ": " + alarm.problem(),
                     switch (alarm.level()) {
-                                case WARNING -> "clients are served, but the cause needs an operator";
+                                case WARNING -> effectOfWarning(brokers, facts);
                                 case UNREADY -> "a broker in this state is not ready, and its clients may fail";
                                 case RESTART -> "a broker in this state is not ready until its restart";
                             }
                             + " (alarm " + alarm.name() + ")",
                     asClause(alarm.remedy())));
+        }
+
+        private String effectOfWarning(List<Integer> brokers, Facts facts) {
+            boolean lacksLeader = facts.partitions().values().stream()
+                    .anyMatch(partition -> partition.isOffline()
+                            && partition.replicas().stream().anyMatch(brokers::contains));
+            return lacksLeader
+                    ? "partitions of such a broker have no leader, and their clients are not served"
+                    : "such a broker stays ready, but the cause needs an operator";
         }
 
         /** Keeps a name such as ZooKeeper as it is. */
