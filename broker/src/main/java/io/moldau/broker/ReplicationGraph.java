@@ -9,6 +9,7 @@ import io.moldau.broker.partition.ReassignmentJobs;
 import io.moldau.broker.partition.ReplicaFetchers;
 import io.moldau.broker.partition.Replication;
 import io.moldau.broker.partition.RoleObserver;
+import io.moldau.broker.partition.StartAlarms;
 import io.moldau.broker.quota.ReplicationQuotas;
 import io.moldau.broker.replication.FetcherMetrics;
 import io.moldau.broker.replication.FetcherPorts;
@@ -59,6 +60,8 @@ final class ReplicationGraph implements Part {
                 this::observerOf,
                 partition -> broker.image().mayHave(partition));
         observe(loop -> new ReassignmentJobs(broker.jobs(), loop, broker::image));
+        observe(new StartAlarms(
+                broker.ports().alarms(), broker.loop(), broker.ports().clock())::observer);
     }
 
     /** Sends there the proposals of leaders, and the reports of followers that cannot reach their leader. */

@@ -17,6 +17,7 @@ import io.moldau.broker.tier.recall.Recall;
 import io.moldau.broker.tier.recall.RecallChecks;
 import io.moldau.broker.tier.recall.RecallTurns;
 import io.moldau.broker.tier.recall.Release;
+import io.moldau.broker.tier.recall.StartCheck;
 import io.moldau.broker.tier.restore.EpochRequests;
 import io.moldau.broker.tier.restore.Resumption;
 import io.moldau.broker.tier.restore.UseNote;
@@ -106,6 +107,7 @@ final class TierGraph implements Part {
     private List<Duty> duties(TieredReplica replica) {
         List<Duty> duties = new ArrayList<>();
         duties.add(new Resumption(replica, epochs, use, awaiting));
+        duties.add(new StartCheck(replica));
         duties.addAll(uploads.of(replica));
         duties.add(new UseNote(replica, use));
         duties.add(new Recall(replica, recallTurns, recallChecks, broker.ports().jobThreads()));

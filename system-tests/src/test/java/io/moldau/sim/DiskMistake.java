@@ -1,10 +1,6 @@
 package io.moldau.sim;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
 import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
-import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.sim.disk.SimDisk;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -98,8 +94,7 @@ final class DiskMistake {
         if (at == null
                 || (kind == Kind.FORGOTTEN && node.disks().size() == 1)
                 || endangersQuorum(world, at)
-                || mixesTopics(node, at)
-                || looksLikeRetention(node, at)) {
+                || mixesTopics(node, at)) {
             return;
         }
         place = at;
@@ -109,21 +104,6 @@ final class DiskMistake {
             case RESTORED, CLONED -> world.diskMistakes().restore(broker, at.disk(), Objects.requireNonNull(copy));
             case FORGOTTEN -> world.diskMistakes().forget(broker, at.disk());
         }
-    }
-
-    /** A crash can leave the indexes of a deleted segment, so they prove a loss only below the recovery point. */
-    private boolean looksLikeRetention(SimNode node, Place at) {
-        String oldest = "/" + SegmentFiles.name(0, SegmentFiles.LOG);
-        if (kind != Kind.REMOVED || !at.path().endsWith(oldest)) {
-            return false;
-        }
-        SimDisk disk = node.disk(at.disk());
-        String file = OffsetCheckpoint.RECOVERY_POINTS;
-        String entry = at.path().replace(oldest, " ").replaceFirst("-(\\d+ )$", " $1");
-        return !disk.exists(file)
-                || new String(disk.bytes(file), UTF_8)
-                        .lines()
-                        .noneMatch(line -> line.startsWith(entry) && !line.equals(entry + 0));
     }
 
     /** No file of a log names its topic, so no broker can tell a single one of an earlier topic from its own. */

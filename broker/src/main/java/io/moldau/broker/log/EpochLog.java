@@ -84,6 +84,24 @@ final class EpochLog {
         truncated(true);
     }
 
+    /**
+     * Adds the epochs of older records, from {@code startOffset} on, unless the epochs between them and the known ones
+     * would be a guess.
+     *
+     * @param olderEnd of those records, exclusive
+     * @param endOffset of the log
+     */
+    void prepend(List<EpochStart> older, long olderEnd, long startOffset, long endOffset) {
+        List<EpochStart> known = epochs.entries();
+        long knownFrom = known.isEmpty() ? endOffset : known.get(0).startOffset();
+        if (startOffset < knownFrom && knownFrom <= olderEnd) {
+            List<EpochStart> all = new ArrayList<>(older);
+            all.removeIf(entry -> entry.startOffset() >= knownFrom);
+            all.addAll(known);
+            restart(all, startOffset);
+        }
+    }
+
     /** Called after the append of a batch. */
     void appended(int epoch, long baseOffset) {
         if (epoch > epochs.latestEpoch() && kept) {

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A log as the loader found it on disk, checked and repaired.
  *
  * @param epochsChanged whether the epochs differ from their file
+ * @param orderedStartOffset see {@link Log#orderedStartOffset}
  * @param highWatermark from the checkpoint, but not above the recovery point if the machine may have crashed: a crash
  *     can undo a truncation and bring the old records back
  * @param recoveryPoint everything below it is durable
@@ -19,6 +20,7 @@ record LoadedLog(
         ProducerLog producers,
         Quarantine quarantine,
         long logStartOffset,
+        long orderedStartOffset,
         long highWatermark,
         long recoveryPoint,
         @Nullable Uuid topicId,

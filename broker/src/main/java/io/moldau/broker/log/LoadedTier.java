@@ -63,14 +63,49 @@ final class LoadedTier {
         }
     }
 
+    /**
+     * The offset at which the first segment should begin at the latest.
+     *
+     * @param witnessed the first offset that the log's other files show
+     */
+    long expectedLocalStart(long witnessed) {
+        long checkpoint = checkpoint();
+        if (file == null) {
+            return Math.max(checkpoint, witnessed);
+        } else if (file.equals(DAMAGED)) {
+            return Long.MAX_VALUE;
+        }
+        long start = Math.max(checkpoint, file.startOffset());
+        return start < file.localOffset() ? file.localOffset() : Math.max(start, witnessed);
+    }
+
+    /**
+     * The start that stored orders have set. A release that does not know the bucket adopts its leader's first segment
+     * as the start, and checkpoints that. So a checkpoint that passes all of the bucket's records needs the file's
+     * consent.
+     */
+    long orderedStart() {
+        long checkpoint = checkpoint();
+        if (file == null) {
+            return checkpoint;
+        }
+        boolean lacksConsent = file.startOffset() < file.localOffset() && checkpoint >= file.localOffset();
+        return lacksConsent ? file.startOffset() : Math.max(checkpoint, file.startOffset());
+    }
+
+    private long checkpoint() {
+        return context.dir().logStartOffsets().get(context.partition(), 0);
+    }
+
     /** The log start offset, given the first offset that the segments serve. Makes the file agree with both. */
     long startOffset(long localStart) throws IOException {
         if (file == null) {
             return localStart;
         }
-        long checkpoint = context.dir().logStartOffsets().get(context.partition(), 0);
-        long start = Math.max(checkpoint, file.startOffset());
+        long start = Math.max(checkpoint(), file.startOffset());
         if (start >= localStart) {
+            context.dir().logStartOffsets().set(context.partition(), Math.min(orderedStart(), localStart));
+            context.dir().logStartOffsets().writeIfChanged();
             TierFile.delete(context.disk(), context.directory());
             return localStart;
         }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * durable once {@link #recoveryPoint()} has passed it. An I/O error takes the whole log directory offline: from then on
  * appends fail with KAFKA_STORAGE_ERROR, and reads succeed as far as the disk lets them.
  *
- * <p>Invariants: {@code logStartOffset <= localStartOffset <= highWatermark <= endOffset}, {@code recoveryPoint <= endOffset}.
+ * <p>Invariants: {@code orderedStartOffset <= logStartOffset <= localStartOffset <= highWatermark <= endOffset}, {@code recoveryPoint <= endOffset}.
  */
 public final class Log {
     private final LogContext context;
@@ -115,6 +115,19 @@ public final class Log {
         return state.start();
     }
 
+    /**
+     * The offset below which an order has deleted the records: DeleteRecords, or retention on some replica. Nothing but
+     * this may make a copy go. It lies below the log start offset where the disk does not show why the log starts there,
+     * as after Kafka's retention.
+     */
+    public long orderedStartOffset() {
+        return state.ordered();
+    }
+
+    public LogHead head() {
+        return state.head();
+    }
+
     /** The first offset that can be read from the segments. */
     public long localStartOffset() {
         return state.localStart();
@@ -126,7 +139,7 @@ public final class Log {
 
     /** The log start offset that survives a kill and a machine crash. It follows a raised one within a write. */
     public long durableStartOffset() {
-        return durability.durableStart();
+        return durability.durableStart() < state.ordered() ? durability.durableStart() : state.start();
     }
 
     /** Sets the listener that runs on the loop when {@link #durableStartOffset()} has risen. */
@@ -401,7 +414,7 @@ public final class Log {
     /** What the next round of retention does with each segment, and why. May wait for the disk. */
     public List<SegmentRetention> segmentRetention(long nowMs) {
         return Objects.requireNonNull(reader.search(new Retention(
-                config.retention(), state.start(), state.highWatermark(), nowMs, sizeInBytes())::explain));
+                config.retention(), state.ordered(), state.highWatermark(), nowMs, sizeInBytes())::explain));
     }
 
     /** Where an epoch ends in this log: followers and consumers compare it with their own position. */
@@ -410,7 +423,8 @@ public final class Log {
     }
 
     /**
-     * Raises the first readable offset, at most to the high watermark. Retention deletes the segments below it later.
+     * Stores the order to delete the records below an offset, at most the high watermark. Retention deletes their
+     * segments later.
      */
     public void advanceLogStartOffset(long offset) {
         state.startAt(offset);
@@ -423,7 +437,7 @@ public final class Log {
 
     /** Removes everything; the next record gets {@code offset}. */
     public void truncateFullyAndStartAt(long offset, long nowMs) {
-        state.restartAt(offset, config.segments(), nowMs);
+        state.restartAt(offset, offset, config.segments(), nowMs);
     }
 
     /** Whether a truncation is not durable yet. Until then, {@link #appendAsFollower} appends nothing. */

@@ -9,6 +9,7 @@ import io.moldau.broker.log.segment.SegmentList;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,11 +41,14 @@ final class LogDurability {
 
     private long unflushedSinceMs;
 
-    /** The log start offset, and what a restart after a crash finds of it. */
+    /** The ordered log start offset, and what a restart after a crash finds of it. */
     private long start;
 
     private long durableStart;
     private boolean writingStart;
+
+    /** A further write without which a restart would not accept the checkpointed start; null if there is none. */
+    private @Nullable CompletableFuture<Boolean> consent;
 
     /** Runs when {@link #durableStart} has risen. */
     private Runnable onStartDurable = () -> {};
@@ -76,14 +80,15 @@ final class LogDurability {
     private boolean flushPosted;
 
     /** @param recoveryPoint beyond {@code start} only if an earlier flush forced the directory as well */
-    LogDurability(LogContext context, SegmentList segments, EpochLog epochs, long start, long recoveryPoint) {
+    LogDurability(
+            LogContext context, SegmentList segments, EpochLog epochs, long ordered, long start, long recoveryPoint) {
         this.context = context;
         this.segments = segments;
         this.epochs = epochs;
         this.recoveryPoint = recoveryPoint;
         this.requestedOffset = recoveryPoint;
-        this.start = start;
-        this.durableStart = start;
+        this.start = ordered;
+        this.durableStart = ordered;
         this.directoryDurable = recoveryPoint > start;
         this.directoryRequested = directoryDurable;
         context.noteName();
@@ -115,6 +120,17 @@ final class LogDurability {
         writeStart();
     }
 
+    /** Keeps {@link #durableStart} back until a write has ended. It has to end after those of earlier calls. */
+    void startNeeds(CompletableFuture<Boolean> write) {
+        consent = write;
+        var unused = write.thenAccept(written -> {
+            if (written && write.equals(consent)) {
+                consent = null;
+                writeStart();
+            }
+        });
+    }
+
     /** Called during a truncation, which writes the checkpoint. */
     void startLowered(long offset) {
         setStart(offset);
@@ -127,7 +143,10 @@ final class LogDurability {
     }
 
     private void writeStart() {
-        if (writingStart || durableStart >= start || !context.dir().isOnline()) {
+        if (writingStart
+                || consent != null
+                || durableStart >= start
+                || !context.dir().isOnline()) {
             return;
         }
         writingStart = true;

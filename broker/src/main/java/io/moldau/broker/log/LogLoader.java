@@ -72,11 +72,11 @@ public final class LogLoader {
     /**
      * What a partition's directory has once its stale files are gone.
      *
-     * @param missing see {@link StaleFiles#missing()}
+     * @param stale what these files have shown; null for a new log
      */
     private record Found(
             Set<String> files,
-            List<OffsetRange> missing,
+            @Nullable StaleFiles stale,
             @Nullable Uuid topicId,
             LoadedTier tier) {}
 
@@ -100,7 +100,7 @@ public final class LogLoader {
         if (hasId) {
             PartitionMetadataFile.createLazily(disk, directory, topicId);
         }
-        var nothing = new Found(Set.of(), List.of(), hasId ? topicId : null, LoadedTier.none(context));
+        var nothing = new Found(Set.of(), null, hasId ? topicId : null, LoadedTier.none(context));
         return new Log(context, config, load(context, config, LastShutdown.CLEAN, nothing));
     }
 
@@ -115,8 +115,7 @@ public final class LogLoader {
         Set<String> files = stale.clear(trustedOffsets(context, lastRun).from(tier.localOffset()));
         tier.deleteUploaded(files);
         Uuid topicId = files.contains(PartitionMetadataFile.NAME) ? shared(readTopicId(context)) : null;
-        return new Log(
-                context, config, load(context, config, lastRun, new Found(files, stale.missing(), topicId, tier)));
+        return new Log(context, config, load(context, config, lastRun, new Found(files, stale, topicId, tier)));
     }
 
     private @Nullable Uuid shared(@Nullable Uuid topicId) {
@@ -132,7 +131,8 @@ public final class LogLoader {
         List<EpochStart> storedEpochs = files.contains(LeaderEpochFile.NAME) ? readEpochs(context) : List.of();
         var epochs = new LeaderEpochs(storedEpochs == null ? List.of() : storedEpochs);
         var segments = new SegmentList(loadSegments(context, config, files));
-        for (OffsetRange missing : found.missing()) {
+        StaleFiles stale = found.stale();
+        for (OffsetRange missing : stale == null ? List.<OffsetRange>of() : stale.missing()) {
             // An index may be left from another log of this name, whose segments began at other offsets.
             if (!hasRecordsFrom(segments, missing.start())) {
                 quarantine.addMissing(missing);
@@ -156,6 +156,15 @@ public final class LogLoader {
             }
             check(context, config, segments, epochs, quarantine, lastRun);
         }
+        boolean wasDeleting = stale != null && stale.wasDeleting();
+        if (stale != null && segments.size() > 0 && !wasDeleting) {
+            // Every release, and Kafka, cuts the leader epochs at the log's start.
+            long witnessed = storedEpochs == null || storedEpochs.isEmpty()
+                    ? stale.firstIndexed()
+                    : storedEpochs.get(0).startOffset();
+            keepStart(context, config, segments, quarantine, found.tier().expectedLocalStart(witnessed));
+        }
+        long orderedStart = found.tier().orderedStart();
         long localStart = startOffset(context, config, segments, files.isEmpty());
         long startOffset = found.tier().startOffset(localStart);
         if (segments.active().endOffset() < knownEnd(context, lastRun)) {
@@ -173,7 +182,10 @@ public final class LogLoader {
             restoreOldestEpochs(recovery.cursor(), context, segments, epochs, localStart);
         }
         epochs.truncateFromEnd(endOffset);
-        epochs.truncateFromStart(startOffset);
+        if (epochs.truncateFromStart(startOffset) && wasDeleting) {
+            // The files that explained the older epochs are gone now.
+            LeaderEpochFile.write(context.disk(), context.directory(), epochs.entries());
+        }
         quarantine.loaded(new OffsetRange(localStart, endOffset));
         segments.active().unseal();
 
@@ -193,10 +205,23 @@ public final class LogLoader {
                 producers,
                 quarantine,
                 startOffset,
+                Math.min(orderedStart, startOffset),
                 lastRun == LastShutdown.CRASHED ? Math.min(highWatermark, durable) : highWatermark,
                 durable,
                 found.topicId(),
                 startOffset < localStart);
+    }
+
+    /** Keeps the offsets of oldest segments that have vanished in the log, as damage, which a repair can fill. */
+    private static void keepStart(
+            LogContext context, TopicConfig config, SegmentList segments, Quarantine quarantine, long expected)
+            throws IOException {
+        if (expected < segments.first().baseOffset()) {
+            var missing = new OffsetRange(expected, segments.first().baseOffset());
+            LOG.error("{} in {} lacks {}, and no order has deleted them", context.partition(), context.dir(), missing);
+            LogHead.addEmptySegment(context, segments, expected, config.segments());
+            quarantine.addMissing(missing);
+        }
     }
 
     /** Whether the segment that spans an offset has a batch there or later. */
@@ -355,7 +380,8 @@ public final class LogLoader {
                         && lastRun == LastShutdown.CRASHED
                         && !foundGap
                         && next != null
-                        && next.baseOffset() > cleanedOffset) {
+                        && next.baseOffset() > cleanedOffset
+                        && !LogHead.isPlaceholder(segment, quarantine)) {
                     corruptTail = lostTail(segment, next);
                 } else if (corruptTail == null && !foundGap && !mayHaveGaps && next != null) {
                     noteShortSegment(segment, next, indexed >= segment.endOffset(), quarantine);

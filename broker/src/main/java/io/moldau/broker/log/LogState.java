@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * operation that changes several of them is one method here, which changes them in the order that survives a failure or
  * a kill in between. Owned by the log, on the partition's loop.
  *
- * <p>Invariants: {@code start <= highWatermark <= end}; epochs and producers reflect the records below {@code
+ * <p>Invariants: {@code ordered <= start <= highWatermark <= end}; epochs and producers reflect the records below {@code
  * end}. A failure in the middle of an operation takes the log directory offline, so nothing is appended to parts that
  * disagree.
  */
@@ -42,6 +42,10 @@ final class LogState {
     private final BatchCursor cursor;
     private final OpenFiles files;
     private final LogTier tier;
+    private final LogHead head;
+
+    /** Orders have deleted the records below it. */
+    private long ordered;
 
     /** The first offset that may be read. */
     private long start;
@@ -62,14 +66,16 @@ final class LogState {
         this.files = new OpenFiles(context, segments, cursor);
         this.producers = loaded.producers();
         this.start = loaded.logStartOffset();
+        this.ordered = loaded.orderedStartOffset();
         this.end = segments.active().endOffset();
         setHighWatermark(loaded.highWatermark());
         boolean durable = loaded.recoveryPoint() >= end;
         this.epochs = new EpochLog(context, loaded.epochs(), loaded.epochsChanged(), durable);
-        this.durability = new LogDurability(context, segments, epochs, start, loaded.recoveryPoint());
+        this.durability = new LogDurability(context, segments, epochs, ordered, start, loaded.recoveryPoint());
         this.integrity = new LogIntegrity(context, this, loaded.quarantine());
         this.compaction = new LogCompaction(context, this, cursor);
         this.tier = new LogTier(context, this, loaded.isTiered());
+        this.head = new LogHead(context, this, cursor);
     }
 
     SegmentList segments() {
@@ -98,6 +104,14 @@ final class LogState {
 
     long start() {
         return start;
+    }
+
+    long ordered() {
+        return ordered;
+    }
+
+    LogHead head() {
+        return head;
     }
 
     /** The first offset that can be read from the segments; the bucket has those below it. */
@@ -196,7 +210,8 @@ final class LogState {
         }
         if (offset < segments.first().baseOffset()) {
             // A higher start would delete the records that only the bucket has, should this replica lead.
-            restartAt(tier.hasRemoteRecords() ? Math.min(start, offset) : offset, limits, nowMs);
+            long newStart = tier.hasRemoteRecords() ? Math.min(start, offset) : offset;
+            restartAt(newStart, Math.min(ordered, newStart), limits, nowMs);
             return;
         }
         try {
@@ -211,8 +226,9 @@ final class LogState {
             highWatermark = Math.min(highWatermark, newEnd);
             boolean lowered = compaction.truncatedTo(newEnd);
             lowered |= durability.truncatedTo(newEnd);
-            if (start > newEnd) {
-                start = newEnd;
+            start = Math.min(start, newEnd);
+            if (ordered > newEnd) {
+                ordered = newEnd;
                 durability.startLowered(newEnd);
                 lowered = true;
             }
@@ -242,18 +258,19 @@ final class LogState {
                 && integrity.quarantine().isAcceptedGap(OffsetRange.of(last.baseOffset() - 1));
     }
 
-    /** Removes everything; the next record gets {@code offset}. */
-    void restartAt(long offset, TopicConfig.Segments limits, long nowMs) {
+    /** Removes everything; the next record gets {@code offset}, which is at least {@code orderedStart}. */
+    void restartAt(long offset, long orderedStart, TopicConfig.Segments limits, long nowMs) {
         context.requireWritable();
         try {
             long oldBaseOffset = segments.first().baseOffset();
             replaceAllSegments(offset, limits, nowMs);
             producers.clear();
+            ordered = orderedStart;
             start = offset;
             highWatermark = offset;
             end = offset;
             compaction.truncatedTo(oldBaseOffset);
-            durability.restartedAt(offset, offset);
+            durability.restartedAt(orderedStart, offset);
             durability.persistTruncation(true);
             epochs.truncated(epochs.epochs().clear());
         } catch (IOException e) {
@@ -269,6 +286,7 @@ final class LogState {
         try {
             long oldBaseOffset = segments.first().baseOffset();
             replaceAllSegments(tail.endOffset(), limits, nowMs);
+            ordered = startOffset;
             start = startOffset;
             highWatermark = tail.endOffset();
             end = tail.endOffset();
@@ -321,13 +339,22 @@ final class LogState {
     }
 
     private void raiseStart(long offset) {
-        if (offset > start) {
-            start = offset;
+        if (offset > ordered) {
+            ordered = offset;
+            start = Math.max(start, offset);
             highWatermark = Math.max(highWatermark, offset);
+            tier.ordered(offset);
             durability.startRaised(offset);
             epochs.truncated(epochs.epochs().truncateFromStart(offset));
             boundsChanged();
         }
+    }
+
+    /** Moves the first readable offset without an order: no file goes. The caller provides for a lower one. */
+    void serveFrom(long offset) {
+        start = Math.max(ordered, offset);
+        setHighWatermark(highWatermark);
+        boundsChanged();
     }
 
     private void boundsChanged() {
@@ -341,7 +368,7 @@ final class LogState {
             // While the bucket has older records, the limits apply to these first: the leader raises the start.
             int count = tier.hasRemoteRecords()
                     ? 0
-                    : new Retention(config.retention(), start, highWatermark, nowMs, segments.sizeInBytes())
+                    : new Retention(config.retention(), ordered, highWatermark, nowMs, segments.sizeInBytes())
                             .countDeletable(segments, cursor);
             if (count == segments.size()) {
                 roll(end, config.segments(), nowMs);
@@ -358,7 +385,7 @@ final class LogState {
 
     private void deleteFirst(int count, TopicConfig.Segments limits) throws IOException {
         List<Segment> old = segments.removeFirst(count);
-        long newStart = Math.max(start, segments.first().baseOffset());
+        long newStart = Math.max(ordered, segments.first().baseOffset());
         long oldBase = old.get(0).baseOffset();
         LOG.info("{} deletes {} segments, offsets {} to {}", context.partition(), count, oldBase, newStart);
         // The start offset first: no reader may look for a segment whose files are gone.

@@ -1,5 +1,6 @@
 package io.moldau.broker.log;
 
+import io.moldau.broker.log.checkpoint.EpochStart;
 import io.moldau.broker.log.checkpoint.TierFile;
 import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.segment.SegmentList;
@@ -7,6 +8,7 @@ import io.moldau.config.RemoteConfig;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -28,6 +30,9 @@ public final class LogTier {
     /** Whether the directory has a {@link TierFile}, or is about to. */
     private boolean marked;
 
+    /** The offset up to which that file leaves records to the bucket; 0 if it leaves none. */
+    private long markedEnd;
+
     private long uploadedEnd = UNKNOWN;
     private @Nullable Supplier<@Nullable RemoteLog> remote;
 
@@ -40,6 +45,7 @@ public final class LogTier {
         this.context = context;
         this.state = state;
         this.marked = marked;
+        this.markedEnd = marked ? state.localStart() : 0;
     }
 
     /** Whether the log's directory says that the bucket has, or had, records that the segments lack. */
@@ -110,7 +116,8 @@ public final class LogTier {
         long safe = Math.min(
                 offset, Math.min(state.highWatermark(), state.durability().recoveryPoint()));
         int count = segments.floor(safe);
-        if (count <= 0) {
+        // The file would turn any start into an ordered one.
+        if (count <= 0 || state.ordered() < state.start()) {
             return CompletableFuture.completedFuture(0);
         }
         long border = segments.get(count).baseOffset();
@@ -135,6 +142,40 @@ public final class LogTier {
             var unused = withdraw();
             return false;
         });
+    }
+
+    /**
+     * Makes the log continue in the bucket below its first records. The offsets between the two become damage.
+     *
+     * @param bucketEnd the bucket has this log's records from the ordered start up to there, exclusive
+     * @param epochs the leader epochs of these records
+     * @return whether the log now begins at its ordered start, on the loop; false if it has changed meanwhile
+     */
+    public CompletableFuture<Boolean> continueBelow(
+            long bucketEnd, List<EpochStart> epochs, TopicConfig.Segments limits) {
+        context.requireWritable();
+        long first = state.head().firstStoredOffset();
+        long border = Math.min(bucketEnd, first);
+        if (first <= state.ordered()) {
+            state.serveFrom(state.ordered());
+            return CompletableFuture.completedFuture(true);
+        }
+        return mark(state.ordered(), border).thenApply(holds -> {
+            if (holds && first == state.head().firstStoredOffset() && state.ordered() < border) {
+                state.epochs().prepend(epochs, bucketEnd, state.ordered(), state.end());
+                state.head().reopen(state.ordered(), border, limits);
+                return true;
+            }
+            var unused = withdraw();
+            return false;
+        });
+    }
+
+    /** Called before an order is checkpointed: see {@link LoadedTier#orderedStart}. */
+    void ordered(long offset) {
+        if (markedEnd > 0 && offset >= markedEnd) {
+            state.durability().startNeeds(change(new TierFile(offset, markedEnd)));
+        }
     }
 
     /** Completes with whether the file is durable, and the log is still the one of this call. */
@@ -170,7 +211,7 @@ public final class LogTier {
     public CompletableFuture<Boolean> settle() {
         context.requireWritable();
         // A start may have come from the file alone.
-        context.dir().logStartOffsets().set(context.partition(), state.start());
+        context.dir().logStartOffsets().set(context.partition(), state.ordered());
         CompletableFuture<Boolean> synced = new CompletableFuture<>();
         lastChange = synced;
         context.inBackground(
@@ -200,6 +241,7 @@ public final class LogTier {
     }
 
     private CompletableFuture<Boolean> change(@Nullable TierFile file) {
+        markedEnd = file == null || file.startOffset() >= file.localOffset() ? 0 : file.localOffset();
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         CompletableFuture<Boolean> before = lastChange == null ? CompletableFuture.completedFuture(true) : lastChange;
         lastChange = done;

@@ -59,10 +59,12 @@ public final class FollowerLog {
     private long uncomparedEnd;
 
     private final Continuity continuity;
+    private final LeaderStart leaderStart;
 
     FollowerLog(Log log, PartitionPorts ports, Runnable onVisible, Consumer<String> onDiverged) {
         this.onDiverged = onDiverged;
         this.continuity = new Continuity(log);
+        this.leaderStart = new LeaderStart(log);
         this.uncomparedEnd = log.endOffset();
         this.log = log;
         this.ports = ports;
@@ -72,6 +74,10 @@ public final class FollowerLog {
 
     Continuity continuity() {
         return continuity;
+    }
+
+    LeaderStart leaderStart() {
+        return leaderStart;
     }
 
     /** The partition of this replica. */
@@ -96,12 +102,13 @@ public final class FollowerLog {
 
     /** The position of the next fetch. */
     public ReplicaPosition position() {
-        return new ReplicaPosition(log.endOffset(), log.epochs().latestEpoch(), log.logStartOffset());
+        return new ReplicaPosition(
+                log.endOffset(), log.epochs().latestEpoch(), leaderStart.reported(log.logStartOffset()));
     }
 
     /** The log start offset that survives a crash: the leader answers DeleteRecords once every follower reports it. */
     public long durableStartOffset() {
-        return log.durableStartOffset();
+        return leaderStart.reported(log.durableStartOffset());
     }
 
     /** Whether the log accepts no records because a truncation is not on disk yet. */
@@ -122,6 +129,7 @@ public final class FollowerLog {
         followedEpoch = assigned.leaderEpoch();
         isAdded = assigned.adding().contains(ports.brokerId());
         wasInSync = assigned.isr().contains(ports.brokerId());
+        leaderStart.onNewLeader(wasInSync);
         if (log.epochs().latestEpoch() < 0) {
             truncateToHighWatermark();
         }
@@ -170,11 +178,8 @@ public final class FollowerLog {
         if (moved) {
             log.setHighWatermark(highWatermark);
         }
-        long start = Math.min(result.logStartOffset(), log.highWatermark());
-        if (start > log.logStartOffset()) {
-            log.advanceLogStartOffset(start);
-            moved = true;
-        }
+        onLeaderStart(result.logStartOffset(), result.orderedStartOffset());
+        moved |= leaderStart.adopt(log.endOffset() >= leaderHighWatermark);
         if (moved) {
             onVisible.run();
         }
@@ -235,9 +240,17 @@ public final class FollowerLog {
         truncate(Proof.againstTruncation(log, offset, uncomparedEnd), () -> log.truncateTo(offset, nowMs()));
     }
 
+    /** Notes where the leader's log starts, and how far orders explain that; −1 for what the leader does not say. */
+    public void onLeaderStart(long startOffset, long orderedStartOffset) {
+        leaderStart.note(startOffset, orderedStartOffset);
+    }
+
     /** Removes all records and continues at {@code offset}, the start of the leader's log. */
     public void restartAt(long offset) {
-        truncate(Proof.againstRestart(log), () -> log.truncateFullyAndStartAt(offset, nowMs()));
+        String objection = Proof.againstRestart(log);
+        truncate(
+                objection != null ? objection : leaderStart.againstRestartAt(offset, nowMs()),
+                () -> leaderStart.restartAt(offset));
     }
 
     /**
@@ -253,11 +266,11 @@ public final class FollowerLog {
     /**
      * Removes all records and continues where the bucket ends, if that is beyond this log's records.
      *
-     * @param leaderStart the leader's log start offset, or −1
+     * @param startOfLeader the leader's log start offset, or −1
      * @param stillWanted asked before the log changes
      * @return whether the log has restarted, on the loop; fails if the bucket cannot be read
      */
-    public CompletableFuture<Boolean> restartAtTail(long leaderStart, BooleanSupplier stillWanted) {
+    public CompletableFuture<Boolean> restartAtTail(long startOfLeader, BooleanSupplier stillWanted) {
         RemoteLog remote = log.tier().remote();
         if (remote == null) {
             return CompletableFuture.failedFuture(new ApiException(
@@ -268,10 +281,10 @@ public final class FollowerLog {
             // An empty log begins again at the same offset: a crash may have taken the epochs and producers of that
             // start.
             long lastKept = log.sizeInBytes() == 0 ? log.endOffset() - 1 : log.endOffset();
-            if (tail == null || !stillWanted.getAsBoolean() || tail.endOffset() <= Math.max(lastKept, leaderStart)) {
+            if (tail == null || !stillWanted.getAsBoolean() || tail.endOffset() <= Math.max(lastKept, startOfLeader)) {
                 return CompletableFuture.completedFuture(false);
             }
-            return restartAt(tail, Math.max(leaderStart, tail.startOffset()), stillWanted);
+            return restartAt(tail, Math.max(leaderStart.orderedPartOf(startOfLeader), tail.startOffset()), stillWanted);
         });
     }
 

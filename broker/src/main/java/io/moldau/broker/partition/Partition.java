@@ -209,6 +209,7 @@ public final class Partition {
         leaveRole();
         log.startEpoch(assigned.leaderEpoch());
         continuity().onLeaderAt(log.endOffset());
+        followerLog.leaderStart().onLeading();
         LeaderState leader = new LeaderState(assigned.asLeader(), log, ports, parked);
         leadership = leader;
         long highWatermark = log.highWatermark();

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param preferredReplica a broker closer to the reader that has the records as well, or −1; only without records
  * @param isFinal whether the same request has the same result until the partition changes for this kind of reader
  * @param throttle how the replication quota applies
+ * @param orderedStartOffset for brokers, of a log that starts above 0: how far orders explain that; otherwise −1
  */
 public record ReadResult(
         ErrorCode error,
@@ -28,7 +29,8 @@ public record ReadResult(
         @Nullable DivergingEpoch diverging,
         int preferredReplica,
         boolean isFinal,
-        Throttle throttle) {
+        Throttle throttle,
+        long orderedStartOffset) {
 
     /** How the replication quota applies to a read (KIP-73). */
     public enum Throttle {
@@ -57,7 +59,8 @@ public record ReadResult(
                 null,
                 NO_BROKER,
                 false,
-                Throttle.NONE);
+                Throttle.NONE,
+                UNKNOWN);
     }
 
     /** No records until the partition changes. */
@@ -99,7 +102,8 @@ public record ReadResult(
     /** An error that does not end the wait of a fetch, because clients would ask again at once. */
     static ReadResult failedInTime(ErrorCode error) {
         LogSlice none = LogSlice.pending(UNKNOWN);
-        return new ReadResult(error, UNKNOWN, UNKNOWN, UNKNOWN, none, List.of(), null, NO_BROKER, false, Throttle.NONE);
+        return new ReadResult(
+                error, UNKNOWN, UNKNOWN, UNKNOWN, none, List.of(), null, NO_BROKER, false, Throttle.NONE, UNKNOWN);
     }
 
     private static ReadResult empty(
@@ -121,7 +125,8 @@ public record ReadResult(
                 diverging,
                 preferredReplica,
                 isFinal,
-                throttle);
+                throttle,
+                UNKNOWN);
     }
 
     /** This result with the state of transactions. */
@@ -138,12 +143,32 @@ public record ReadResult(
                         diverging,
                         preferredReplica,
                         isFinal,
-                        throttle);
+                        throttle,
+                        orderedStartOffset);
     }
 
     /** The offsets of this result, without its slice, which the caller still has to close. */
     public ReadResult withoutRecords() {
-        return empty(error, highWatermark, logStartOffset, diverging, preferredReplica, false, throttle);
+        return empty(error, highWatermark, logStartOffset, diverging, preferredReplica, false, throttle)
+                .withOrderedStart(orderedStartOffset);
+    }
+
+    /** This result for a broker, which may delete its own records below that offset. */
+    ReadResult withOrderedStart(long offset) {
+        return logStartOffset <= 0 || offset == orderedStartOffset
+                ? this
+                : new ReadResult(
+                        error,
+                        highWatermark,
+                        lastStableOffset,
+                        logStartOffset,
+                        slice,
+                        aborted,
+                        diverging,
+                        preferredReplica,
+                        isFinal,
+                        throttle,
+                        offset);
     }
 
     /** This result with another throttle. */
@@ -160,7 +185,8 @@ public record ReadResult(
                         diverging,
                         preferredReplica,
                         isFinal,
-                        limit);
+                        limit,
+                        orderedStartOffset);
     }
 
     public boolean isError() {

@@ -21,6 +21,7 @@ public sealed interface Reader {
      * @param format the newest record format that it knows
      * @param knowsZstd whether it may read a topic whose {@code compression.type} is zstd (KIP-110)
      * @param choice of the replica that it reads, or null to choose by its rack
+     * @param comparesReplicas whether it is a broker or a tool that asks this very replica, and learns its ordered start
      */
     record Consumer(
             String rack,
@@ -28,8 +29,20 @@ public sealed interface Reader {
             boolean readCommitted,
             byte format,
             boolean knowsZstd,
-            @Nullable ReplicaChoice choice)
+            @Nullable ReplicaChoice choice,
+            boolean comparesReplicas)
             implements Reader {
+        /** A consumer that is a client. */
+        public Consumer(
+                String rack,
+                boolean mayReadFollowers,
+                boolean readCommitted,
+                byte format,
+                boolean knowsZstd,
+                @Nullable ReplicaChoice choice) {
+            this(rack, mayReadFollowers, readCommitted, format, knowsZstd, choice, false);
+        }
+
         /** A consumer whose replica is chosen by its rack. */
         public Consumer(String rack, boolean mayReadFollowers, boolean readCommitted, byte format, boolean knowsZstd) {
             this(rack, mayReadFollowers, readCommitted, format, knowsZstd, null);

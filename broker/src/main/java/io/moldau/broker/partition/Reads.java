@@ -65,6 +65,9 @@ public final class Reads {
             ReadResult result = request.reader() instanceof Reader.Replica replica
                     ? leadership.in(request.currentLeaderEpoch()).read(replica, request)
                     : readFor((Reader.Consumer) request.reader(), request);
+            if (!(request.reader() instanceof Reader.Consumer consumer) || consumer.comparesReplicas()) {
+                result = result.withOrderedStart(log.orderedStartOffset());
+            }
             return result.withTransactions(log.lastStableOffset(), result.aborted());
         } catch (ApiException e) {
             return ReadResult.failed(e.error());

@@ -132,7 +132,12 @@ final class FetchedReplica {
     boolean apply(PartitionData data) {
         ReplicaPosition before = log.position();
         log.take(
-                new LeaderFetchResult(data.highWatermark(), data.logStartOffset(), diverging(data), records(data)),
+                new LeaderFetchResult(
+                        data.highWatermark(),
+                        data.logStartOffset(),
+                        data.orderedStartOffset(),
+                        diverging(data),
+                        records(data)),
                 leaderEpoch);
         leaderHighWatermark = data.highWatermark();
         agrees = diverging(data) == null;

@@ -231,9 +231,11 @@ final class ReplicaFetcher {
         ErrorCode error = ErrorCode.of(data.errorCode());
         if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
             LOG.info("{}: offset {} is out of range at the leader", replica, replica.endOffset());
+            replica.log().onLeaderStart(data.logStartOffset(), data.orderedStartOffset());
             session.remove(replica);
             outOfRange.add(replica);
         } else if (error == ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE) {
+            replica.log().onLeaderStart(data.logStartOffset(), data.orderedStartOffset());
             session.remove(replica);
             tails.require(replica, data.logStartOffset());
         } else if (error != ErrorCode.NONE) {

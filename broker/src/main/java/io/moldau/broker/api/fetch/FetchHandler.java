@@ -195,7 +195,8 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
                                 Objects.requireNonNullElse(request.header().clientId(), ""),
                                 body.rackId(),
                                 request.peer().getAddress(),
-                                request.listener())));
+                                request.listener())),
+                replica == ANY_REPLICA);
     }
 
     /** The newest record format that a client knows. */

@@ -141,6 +141,7 @@ final class FetchResponses {
                 .highWatermark(result.highWatermark())
                 .lastStableOffset(result.lastStableOffset())
                 .logStartOffset(result.logStartOffset())
+                .orderedStartOffset(result.orderedStartOffset())
                 .abortedTransactions(shape.readCommitted() ? aborted(result) : null)
                 .preferredReadReplica(result.preferredReplica())
                 .records(records);

@@ -62,6 +62,7 @@ final class FetchTarget {
 
     private long sentHighWatermark = NEVER_SENT;
     private long sentLogStartOffset = NEVER_SENT;
+    private long sentOrderedStartOffset = -1;
     private boolean sentError;
 
     FetchTarget(Key key) {
@@ -172,13 +173,15 @@ final class FetchTarget {
                 || fetched.hasRecords()
                 || sentError
                 || fetched.highWatermark() != sentHighWatermark
-                || fetched.logStartOffset() != sentLogStartOffset;
+                || fetched.logStartOffset() != sentLogStartOffset
+                || fetched.orderedStartOffset() != sentOrderedStartOffset;
     }
 
     /** Notes the partition's result in the response that is being sent. */
     void sent(ReadResult fetched) {
         sentHighWatermark = fetched.highWatermark();
         sentLogStartOffset = fetched.logStartOffset();
+        sentOrderedStartOffset = fetched.orderedStartOffset();
         sentError = fetched.isError();
     }
 }

@@ -179,6 +179,8 @@ public final class LogContext {
     }
 
     private int delete(List<String> paths) throws IOException {
+        // The order first: without it, the next start would take these files for lost ones.
+        dir().logStartOffsets().writeIfChanged();
         for (String path : paths) {
             disk().delete(path);
         }

@@ -33,6 +33,9 @@ public final class StaleFiles {
 
     private final List<OffsetRange> missing = new ArrayList<>();
 
+    private long firstIndexed = Long.MAX_VALUE;
+    private boolean wasDeleting;
+
     public StaleFiles(Disk disk, String directory, BatchCursor cursor) {
         this.disk = disk;
         this.directory = directory;
@@ -58,6 +61,7 @@ public final class StaleFiles {
         deleteLeftovers(SegmentFiles.SWAP, firstUnfinished);
         deleteLeftovers(SegmentFiles.CLEANED, 0);
         finishSwaps();
+        examineHead(trusted.start());
         deleteOrphans();
         deleteLeftovers(SegmentFiles.DELETED, 0);
         deleteLeftovers(SegmentFiles.TEMPORARY, 0);
@@ -76,6 +80,34 @@ public final class StaleFiles {
     /** The offsets of the sealed segments whose index {@link #clear} found without their records. */
     public List<OffsetRange> missing() {
         return missing;
+    }
+
+    /** The lowest base offset of an index that {@link #clear} found, or {@code MAX_VALUE}. */
+    public long firstIndexed() {
+        return firstIndexed;
+    }
+
+    /** Whether the last run was itself removing trusted offsets below the first segment when it ended. */
+    public boolean wasDeleting() {
+        return wasDeleting;
+    }
+
+    private void examineHead(long trustedStart) throws IOException {
+        NavigableSet<Long> logs = logs();
+        if (logs.isEmpty() || logs.first() <= trustedStart) {
+            return;
+        }
+        String deleted = SegmentFiles.LOG + SegmentFiles.DELETED;
+        long lastDeleted = -1;
+        for (String name : names) {
+            firstIndexed = Math.min(
+                    firstIndexed,
+                    SegmentFiles.offsetOf(name, SegmentFiles.OFFSET_INDEX).orElse(Long.MAX_VALUE));
+            long base = SegmentFiles.offsetOf(name, deleted).orElse(-1);
+            lastDeleted = base < logs.first() ? Math.max(lastDeleted, base) : lastDeleted;
+        }
+        wasDeleting =
+                lastDeleted >= trustedStart || (lastDeleted >= 0 && endOffset(lastDeleted, deleted) > trustedStart);
     }
 
     private void findMissing(OffsetRange trusted) throws IOException {
@@ -113,7 +145,7 @@ public final class StaleFiles {
             SegmentFiles.offsetOf(name, SegmentFiles.LOG + SegmentFiles.SWAP).ifPresent(swapped::add);
         }
         for (long base : swapped) {
-            long end = endOffset(base);
+            long end = endOffset(base, SegmentFiles.LOG + SegmentFiles.SWAP);
             for (long replaced : logs()) {
                 if (replaced >= base && replaced < end) {
                     for (String suffix : SegmentFiles.SEGMENT_SUFFIXES) {
@@ -133,16 +165,16 @@ public final class StaleFiles {
         }
     }
 
-    private long endOffset(long swappedBase) throws IOException {
-        String path = SegmentFiles.path(directory, swappedBase, SegmentFiles.LOG + SegmentFiles.SWAP);
-        long end = swappedBase + 1;
+    private long endOffset(long base, String suffix) throws IOException {
+        String path = SegmentFiles.path(directory, base, suffix);
+        long end = base + 1;
         try (DiskFile file = disk.open(path, Access.READ)) {
             cursor.start(file, 0, file.size());
             while (cursor.next()) {
                 end = cursor.batch().nextOffset();
             }
         } catch (CorruptSegmentException e) {
-            LOG.warn("A cleaned segment is damaged: {}", e.getMessage());
+            LOG.warn("A segment that an earlier run has left is damaged: {}", e.getMessage());
         } finally {
             cursor.stop();
         }

@@ -429,7 +429,7 @@ public final class LogStore {
                     ? null
                     : note(
                             log.partition(),
-                            log.logStartOffset(),
+                            log.orderedStartOffset(),
                             log.compaction().mayHaveGaps(),
                             disposal);
             long delayMs = log.config().segments().deleteDelayMs();

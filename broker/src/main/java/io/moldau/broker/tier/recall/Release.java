@@ -107,6 +107,7 @@ public final class Release implements Duty {
         return manifests.leaderEpoch() >= 0
                 && !tiering().enabled()
                 && replica.log().mayRemoveRecords()
+                && replica.log().head().isSettled()
                 && !replica.log().tier().isMarked();
     }
 

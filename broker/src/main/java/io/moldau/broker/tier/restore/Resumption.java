@@ -263,7 +263,7 @@ public final class Resumption implements Duty {
                 "{} has lost its records, and continues at offset {}, where the bucket ends",
                 log.partition(),
                 manifest.endOffset());
-        if (Math.max(manifest.startOffset(), log.logStartOffset()) >= manifest.endOffset()) {
+        if (Math.max(manifest.startOffset(), log.orderedStartOffset()) >= manifest.endOffset()) {
             log.truncateFullyAndStartAt(manifest.endOffset(), nowMs());
             return onceTruncated();
         }
@@ -309,7 +309,7 @@ public final class Resumption implements Duty {
 
     private CompletableFuture<Boolean> restartAt(PartitionState awaited, RemoteLog.Tail tail) {
         Log log = replica.log();
-        long start = Math.max(tail.startOffset(), log.logStartOffset());
+        long start = Math.max(tail.startOffset(), log.orderedStartOffset());
         return whileAwaited(
                 awaited,
                 log.tier().restartAt(tail, start, log.config().segments(), () -> isAwaited(awaited)),

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A leader's retention in the bucket. It raises the log start offset past the segments that are beyond the topic's
- * limits. The manifest follows that offset, whatever has raised it, and then the objects go.
+ * limits. The manifest follows the ordered start, which DeleteRecords raises as well, and then the objects go.
  */
 public final class RemoteRetention implements Duty {
     private final TieredReplica replica;
@@ -114,9 +114,9 @@ public final class RemoteRetention implements Duty {
         Manifest manifest = Tiering.claimed(replica);
         if (manifest == null) {
             return null;
-        } else if (manifest.startOffset() < log.logStartOffset()
+        } else if (manifest.startOffset() < log.orderedStartOffset()
                 || manifest.setAside().stream().anyMatch(this::hasExpired)) {
-            return follow(manifest, log.logStartOffset());
+            return follow(manifest, Math.max(manifest.startOffset(), log.orderedStartOffset()));
         }
         TopicConfig.Retention rules = log.config().retention();
         if (!rules.enabled() || (rules.maxAgeMs() < 0 && rules.maxBytes() < 0)) {
@@ -160,7 +160,7 @@ public final class RemoteRetention implements Duty {
         TopicConfig.Retention rules = log.config().retention();
         long timestamp = aside.page().maxTimestampMs();
         long ageMs = replica.ports().clock().wallMs() - (timestamp < 0 ? aside.sinceMs() : timestamp);
-        return aside.page().endOffset() <= log.logStartOffset()
+        return aside.page().endOffset() <= log.orderedStartOffset()
                 || (rules.enabled() && rules.maxAgeMs() >= 0 && ageMs > rules.maxAgeMs());
     }
 

@@ -32,12 +32,13 @@ final class Tiering {
         return isInCharge(replica) ? replica.manifests().claimed() : null;
     }
 
-    /** Whether the log is open, and its settings are known to be its own. */
+    /** Whether the log is open, and its settings and its start are known to be its own. */
     static boolean isUsable(TieredReplica replica) {
         Log log = replica.log();
         return !replica.hasEnded()
                 && !log.integrity().context().isClosed()
                 && log.dir().isOnline()
-                && log.mayRemoveRecords();
+                && log.mayRemoveRecords()
+                && log.head().isSettled();
     }
 }
