@@ -107,7 +107,7 @@ final class TierGraph implements Part {
     private List<Duty> duties(TieredReplica replica) {
         List<Duty> duties = new ArrayList<>();
         duties.add(new Resumption(replica, epochs, use, awaiting));
-        duties.add(new StartCheck(replica));
+        duties.add(new StartCheck(replica, use));
         duties.addAll(uploads.of(replica));
         duties.add(new UseNote(replica, use));
         duties.add(new Recall(replica, recallTurns, recallChecks, broker.ports().jobThreads()));

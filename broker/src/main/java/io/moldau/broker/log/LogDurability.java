@@ -47,8 +47,8 @@ final class LogDurability {
     private long durableStart;
     private boolean writingStart;
 
-    /** A further write without which a restart would not accept the checkpointed start; null if there is none. */
-    private @Nullable CompletableFuture<Boolean> consent;
+    /** The further writes without which a restart would not accept the checkpointed start. */
+    private int awaitedWrites;
 
     /** Runs when {@link #durableStart} has risen. */
     private Runnable onStartDurable = () -> {};
@@ -120,12 +120,12 @@ final class LogDurability {
         writeStart();
     }
 
-    /** Keeps {@link #durableStart} back until a write has ended. It has to end after those of earlier calls. */
+    /** Keeps {@link #durableStart} back until a write has succeeded. */
     void startNeeds(CompletableFuture<Boolean> write) {
-        consent = write;
+        awaitedWrites++;
         var unused = write.thenAccept(written -> {
-            if (written && write.equals(consent)) {
-                consent = null;
+            if (written) {
+                awaitedWrites--;
                 writeStart();
             }
         });
@@ -144,7 +144,7 @@ final class LogDurability {
 
     private void writeStart() {
         if (writingStart
-                || consent != null
+                || awaitedWrites > 0
                 || durableStart >= start
                 || !context.dir().isOnline()) {
             return;

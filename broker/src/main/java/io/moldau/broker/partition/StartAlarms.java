@@ -8,6 +8,7 @@ import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
 import java.util.HashSet;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -112,7 +113,7 @@ public final class StartAlarms {
 
     private void update(
             String name,
-            TreeMap<TopicPartition, String> problems,
+            NavigableMap<TopicPartition, String> problems,
             TopicPartition partition,
             @Nullable String problem,
             String remedy) {

@@ -9,8 +9,10 @@ import io.moldau.broker.log.checkpoint.EpochStart;
 import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.tier.Duty;
 import io.moldau.broker.tier.TieredReplica;
+import io.moldau.broker.tier.bucket.BucketUse;
 import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.upload.Lineage;
+import io.moldau.config.RemoteConfig;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -28,6 +30,7 @@ public final class StartCheck implements Duty {
 
     private final TieredReplica replica;
     private final Log log;
+    private final BucketUse use;
 
     /** What the other duties knew of the bucket at the last look. */
     private @Nullable Manifest known;
@@ -35,7 +38,8 @@ public final class StartCheck implements Duty {
     /** When to look again for missing records, which another leader may still upload; on the monotonic clock. */
     private long dueMs = Long.MIN_VALUE;
 
-    public StartCheck(TieredReplica replica) {
+    public StartCheck(TieredReplica replica, BucketUse use) {
+        this.use = use;
         this.replica = replica;
         this.log = replica.log();
     }
@@ -81,7 +85,9 @@ public final class StartCheck implements Duty {
     }
 
     private CompletableFuture<Boolean> compare(@Nullable Manifest manifest) {
-        if (manifest == null || !manifest.clusterId().equals(replica.ports().clusterId())) {
+        if (manifest == null) {
+            return isOrdered() ? settle() : withoutManifest();
+        } else if (!manifest.clusterId().equals(replica.ports().clusterId())) {
             return settle();
         }
         // A manifest's start is a stored order.
@@ -105,6 +111,19 @@ public final class StartCheck implements Duty {
         return log.tier()
                 .continueBelow(
                         manifest.endOffset(), manifest.epochs(), log.config().segments());
+    }
+
+    /** An empty or wrong bucket says nothing about a partition that has had a manifest. */
+    private CompletableFuture<Boolean> withoutManifest() {
+        long start = log.logStartOffset();
+        return use.isNoted(
+                        Objects.requireNonNull(log.topicId()), log.partition().partition())
+                .whenCompleteAsync((noted, error) -> {}, replica.loop())
+                .thenCompose(noted -> noted
+                        ? failedFuture(new IOException(replica.ports().store().name()
+                                + " lacks the manifest, which may list records below offset " + start + ". Check "
+                                + RemoteConfig.URL + "; if they are lost, delete the records before that offset"))
+                        : settle());
     }
 
     /** Whether the bucket's records below an offset can be those of this log. */

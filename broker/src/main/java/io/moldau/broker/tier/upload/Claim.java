@@ -93,6 +93,7 @@ final class Claim implements Duty {
     private boolean isUnconfirmedLeader() {
         return manifests.leaderEpoch() >= 0
                 && log.config().isUnconfirmed()
+                && log.head().isSettled()
                 && log.dir().isOnline()
                 && replica.partition().continuity().isKnownInBucket();
     }
