@@ -35,6 +35,11 @@ public record SegmentDescription(
      */
     public record Local(String reason, long dueMs, long bytesUntilDue) {}
 
+    /** Whether this stands for records in a bucket that the leader cannot read: their size and age are unknown. */
+    public boolean isUnread() {
+        return reason.equals("BUCKET_UNREAD");
+    }
+
     /** A segment of a topic that is not tiered. */
     public SegmentDescription(
             long baseOffset,

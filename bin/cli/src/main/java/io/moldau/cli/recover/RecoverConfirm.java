@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -50,6 +51,9 @@ public final class RecoverConfirm extends AdminCommand {
     private boolean execute;
 
     private final InstantSource clock;
+
+    /** The topics with limits whose leaders cannot read the bucket. */
+    private final Set<String> unread = new TreeSet<>();
 
     /** A command that writes to {@code console}. */
     public RecoverConfirm(Console console, AdminFactory admins, InstantSource clock) {
@@ -97,6 +101,10 @@ public final class RecoverConfirm extends AdminCommand {
         listing.print(Format.TEXT, console.out());
         if (unconfirmed.isEmpty()) {
             console.out().println("There is nothing to confirm.");
+        } else if (execute && !unread.isEmpty()) {
+            throw new Failure("nothing is confirmed: the brokers cannot read the bucket, so what retention deletes of "
+                    + String.join(", ", unread) + " is unknown. Repeat this when the bucket answers, or first set "
+                    + MAX_AGE + "=-1 and " + MAX_BYTES + "=-1 with moldau topic alter");
         } else if (execute) {
             for (String topic : unconfirmed) {
                 Futures.await(
@@ -139,6 +147,15 @@ public final class RecoverConfirm extends AdminCommand {
                 .toList();
         Map<TopicPartition, List<SegmentDescription>> logs =
                 Futures.await(admin.logs().segments(led));
+        long unreadOffsets = logs.values().stream()
+                .flatMap(List::stream)
+                .filter(SegmentDescription::isUnread)
+                .mapToLong(segment -> segment.endOffset() - segment.baseOffset())
+                .sum();
+        if (unreadOffsets > 0) {
+            unread.add(topic.name());
+            return "UNKNOWN: retention may delete " + unreadOffsets + " offsets in a bucket that cannot be read";
+        }
         long offsets = 0;
         long bytes = 0;
         long totalBytes = 0;
@@ -156,6 +173,9 @@ public final class RecoverConfirm extends AdminCommand {
             }
         }
         int unknown = topic.partitions().size() - logs.size();
+        if (bytes == 0 && unknown > 0) {
+            return "UNKNOWN: " + unknown + " partitions without a leader are not counted";
+        }
         return (bytes == 0
                         ? "retention deletes nothing yet"
                         : "retention DELETES %d offsets at once, %s of %s"

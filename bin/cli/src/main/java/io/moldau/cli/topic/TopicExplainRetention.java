@@ -80,7 +80,7 @@ public final class TopicExplainRetention extends AdminCommand {
                             partition.partition(),
                             segment.baseOffset(),
                             segment.endOffset(),
-                            segment.bytes(),
+                            segment.isUnread() ? null : segment.bytes(),
                             orNull(segment.newestMs()),
                             segment.reason(),
                             orNull(segment.dueMs()),
@@ -90,7 +90,7 @@ public final class TopicExplainRetention extends AdminCommand {
                     listing.row(
                             partition.partition(),
                             segment.baseOffset() + ".." + segment.endOffset(),
-                            Quantity.bytes(segment.bytes()),
+                            segment.isUnread() ? null : Quantity.bytes(segment.bytes()),
                             segment.newestMs() < 0 ? null : time(segment.newestMs()),
                             explain(segment));
                 }

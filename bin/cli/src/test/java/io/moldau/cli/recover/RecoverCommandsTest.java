@@ -202,6 +202,27 @@ class RecoverCommandsTest {
         assertThat(settings).doesNotContainKey(TopicConfig.UNCONFIRMED);
     }
 
+    @Test
+    void confirmRefusesLimitsWhoseEffectOnAnUnreadBucketIsUnknown() {
+        FakeAdmin admin = new FakeAdmin().topic("orders", 1);
+        Map<String, String> settings = admin.configs.of(ConfigResource.topic("orders"));
+        settings.putAll(Map.of(TopicConfig.UNCONFIRMED, "true", "cleanup.policy", "delete", "retention.ms", "1000"));
+        admin.logs.segments.put(
+                new TopicPartition("orders", 0),
+                List.of(new SegmentDescription(0, 300, 0, -1, -1, "BUCKET_UNREAD", -1, -1), segment(300, 310, 4_500)));
+
+        assertThat(confirm(admin)).contains("UNKNOWN", "300 offsets").doesNotContain("nothing yet");
+        FakeConsole console = new FakeConsole();
+        InstantSource clock = InstantSource.fixed(Instant.ofEpochMilli(5_000));
+        assertThat(console.run(c -> new RecoverConfirm(c, given -> admin, clock), "--all", "--execute"))
+                .isOne();
+        assertThat(console.err()).contains("orders", "bucket", "retention.ms=-1");
+        assertThat(settings).containsKey(TopicConfig.UNCONFIRMED);
+
+        settings.put("retention.ms", "-1");
+        assertThat(confirm(admin, "orders", "--execute")).contains("Confirmed topic orders.");
+    }
+
     private static SegmentDescription segment(long base, long end, long newestMs) {
         return new SegmentDescription(base, end, 100, newestMs, newestMs, "NO_LIMITS", -1, -1);
     }

@@ -3,6 +3,7 @@ package io.moldau.broker.tier.watch;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.SegmentRetention;
 import io.moldau.broker.log.SegmentRetention.Reason;
+import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.tier.TieredReplica;
 import io.moldau.broker.tier.upload.RemoteRetention;
@@ -80,6 +81,11 @@ public final class TierRetention {
         boolean isBehind = false;
         long dueMs = -1;
         long explainedEnd = log.logStartOffset();
+        if (!log.head().isSettled() && replicaOf(log) != null) {
+            // The bucket may have records below the start, which then return.
+            isBehind = true;
+            all.add(unread(log.orderedStartOffset(), explainedEnd));
+        }
         for (SegmentRetention each : remote) {
             if (each.baseOffset() < border) {
                 explainedEnd = Math.min(each.endOffset(), border);
@@ -93,15 +99,19 @@ public final class TierRetention {
         }
         if (explainedEnd < border) {
             isBehind = true;
-            all.add(new RetentionSegment(
-                    explainedEnd, border, 0, -1, -1, "BUCKET_UNREAD", -1, -1, "REMOTE_ONLY", -1, -1));
+            all.add(unread(explainedEnd, border));
         }
+        OffsetRange missing = replicaOf(log) == null ? null : log.head().missing();
         TopicTiering tiering = TopicTiering.of(log.config());
         List<Long> appendedMs = log.describeSegments(Segment::lastAppendMs);
         long restBytes = log.sizeInBytes();
         long localDueMs = -1;
         for (int i = 0; i < local.size(); i++) {
             SegmentRetention each = local.get(i);
+            if (missing != null && each.endOffset() <= missing.end()) {
+                all.add(unread(each.baseOffset(), each.endOffset()));
+                continue;
+            }
             RetentionSegment.Builder row = row(each, isBehind, dueMs);
             restBytes -= each.sizeInBytes();
             if (tiering.enabled()) {
@@ -120,6 +130,11 @@ public final class TierRetention {
             all.add(row.build());
         }
         return all;
+    }
+
+    /** Its size and times are unknown, not zero. */
+    private static RetentionSegment unread(long baseOffset, long endOffset) {
+        return new RetentionSegment(baseOffset, endOffset, 0, -1, -1, "BUCKET_UNREAD", -1, -1, "REMOTE_ONLY", -1, -1);
     }
 
     private static String whyLocal(Log log, SegmentRetention sealed, TopicTiering tiering, boolean isDue) {
