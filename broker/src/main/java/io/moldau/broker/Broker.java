@@ -1,5 +1,6 @@
 package io.moldau.broker;
 
+import io.moldau.broker.tier.writer.WriterGuard;
 import io.moldau.broker.api.RequestDispatcher;
 import io.moldau.broker.api.cluster.TieringRules;
 import io.moldau.broker.coordinator.Coordinators;
@@ -125,10 +126,11 @@ public final class Broker {
         parts.add(telemetry);
         parts.add(new ShareGraph(context, partitions, groups, control.creation(), features));
         parts.add(PluginGraph.of(context));
-        parts.add(RestoreGraph.of(context, control, relations, security.acls(), features));
+        WriterGuard guard = TierGraph.guardOf(context, features);
+        parts.add(RestoreGraph.of(context, control, relations, security.acls(), features, guard));
         TierGraph tier = null;
-        if (ports.bucket() != null) {
-            tier = new TierGraph(context, ports.bucket(), replication, features);
+        if (guard != null) {
+            tier = new TierGraph(context, guard, replication, features);
             parts.add(tier);
         }
         parts.add(new TierWatchGraph(context, tier, replication, control.tiering(), logs.growth()));

@@ -1,5 +1,7 @@
 package io.moldau.broker;
 
+import io.moldau.broker.api.remote.OwnBucketHandler;
+import io.moldau.broker.tier.writer.WriterGuard;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.remote.DescribeRemoteClusterHandler;
 import io.moldau.broker.api.remote.DescribeRemoteTopicsHandler;
@@ -31,11 +33,11 @@ record RestoreGraph(List<ApiHandler<?>> handlers) implements Part {
             ControlPlane control,
             RelationGraph relations,
             @Nullable AclFeed acls,
-            FeatureLevels features) {
+            FeatureLevels features,
+            @Nullable WriterGuard guard) {
         BrokerPorts ports = broker.ports();
         BooleanSupplier inForce = () -> features.inForce().level(Feature.REMOTE) > 0;
-        ObjectStore store = ports.bucket();
-        RemoteTopics topics = store == null ? null : new RemoteTopics(new Bucket(store, broker.loop()));
+        RemoteTopics topics = guard == null ? null : new RemoteTopics(new Bucket(guard.guardedStore(), broker.loop()));
         if (topics != null) {
             Descriptions.keep(
                     topics.bucket(),
@@ -64,6 +66,7 @@ record RestoreGraph(List<ApiHandler<?>> handlers) implements Part {
         return new RestoreGraph(List.of(
                 new DescribeRemoteTopicsHandler(topics),
                 new DescribeRemoteClusterHandler(topics),
+                new OwnBucketHandler(topics, guard),
                 new RestoreTopicHandler(topics, cluster)));
     }
 

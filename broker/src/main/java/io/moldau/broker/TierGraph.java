@@ -1,5 +1,10 @@
 package io.moldau.broker;
 
+import io.moldau.config.HostPort;
+import io.moldau.broker.tier.bucket.Bucket;
+import org.jspecify.annotations.Nullable;
+import io.moldau.broker.tier.writer.WriterTokens;
+import io.moldau.broker.tier.writer.WriterGuard;
 import io.moldau.broker.control.Forwarder;
 import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.partition.RefusedReplicas;
@@ -45,7 +50,7 @@ final class TierGraph implements Part {
     private final List<TierShard> shards = new ArrayList<>();
     private final TierMeters meters = new TierMeters();
 
-    TierGraph(BrokerContext broker, ObjectStore store, ReplicationGraph replication, FeatureLevels features) {
+    TierGraph(BrokerContext broker, WriterGuard guard, ReplicationGraph replication, FeatureLevels features) {
         this.broker = broker;
         this.epochs =
                 new EpochRequests(new Forwarder(broker.id(), broker.listener(), broker.dialer(), broker.metadata()));
@@ -54,7 +59,7 @@ final class TierGraph implements Part {
         this.ports = new TierPorts(
                 broker.id(),
                 broker.clusterId(),
-                store,
+                guard.guardedStore(),
                 () -> RemoteConfig.of(broker.configs().broker().get().settings()),
                 () -> features.inForce().level(Feature.REMOTE) > 0,
                 broker::image,
@@ -62,7 +67,8 @@ final class TierGraph implements Part {
                 broker.ports().clock(),
                 broker.ports().random(),
                 broker.jobs(),
-                broker.ports().alarms());
+                broker.ports().alarms(),
+                guard);
         this.uploads = new UploadDuties(
                 new UploadTurns(broker.loop(), ports.clock(), ports.config()),
                 meters,
@@ -86,6 +92,29 @@ final class TierGraph implements Part {
         replication.partitions().shards().forEach(shard -> new Leftovers(shard, ports).start());
         this.deletions = new RemoteDeletions(broker.ports().store(), broker.loop(), ports);
         broker.metadata().listen(deletions::onImage);
+    }
+
+    /** What every write to the bucket has to pass; null for a broker without a bucket. */
+    static @Nullable WriterGuard guardOf(BrokerContext broker, FeatureLevels features) {
+        BrokerPorts ports = broker.ports();
+        ObjectStore store = ports.bucket();
+        if (store == null) {
+            return null;
+        }
+        return new WriterGuard(
+                new WriterTokens(
+                        new Bucket(store, broker.loop()),
+                        ports.store(),
+                        broker.clusterId(),
+                        () -> {
+                            HostPort address = broker.address(broker.id());
+                            return "broker " + broker.id() + (address == null ? "" : " at " + address);
+                        },
+                        ports.random()),
+                ports.clock(),
+                () -> RemoteConfig.of(broker.configs().broker().get().settings()),
+                () -> features.inForce().level(Feature.REMOTE) > 0,
+                ports.alarms());
     }
 
     RemoteDeletions deletions() {

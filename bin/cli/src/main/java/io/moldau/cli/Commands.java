@@ -1,5 +1,6 @@
 package io.moldau.cli;
 
+import io.moldau.cli.remote.RemoteOwn;
 import io.moldau.admin.ClusterAdmin;
 import io.moldau.cli.acl.AclAdd;
 import io.moldau.cli.acl.AclCheck;
@@ -227,6 +228,7 @@ final class Commands {
                         c -> new LogAdopt(c, admins, Pause::real))
                 .add("log discard", "Delete a stray for good", c -> new LogDiscard(c, admins))
                 .add("remote list", "List the topics in the brokers' bucket", c -> new RemoteList(c, admins))
+                .add("remote own", "Make this cluster the writer of a contested bucket", c -> new RemoteOwn(c, admins))
                 .add(
                         "remote restore",
                         "Restore topics or a whole cluster from the bucket",

@@ -26,6 +26,8 @@ public final class ManifestKeeper {
     /** The leader epoch in which {@link #stored} was found to agree with the log. */
     private int claimEpoch = NO_CLAIM;
 
+    private @Nullable String rival;
+
     /** To a conditional write; it has neither part if the store has refused. */
     private record Answer(
             @Nullable String version, @Nullable Throwable error) {}
@@ -71,13 +73,25 @@ public final class ManifestKeeper {
 
     /** Reads the manifest; null if the bucket has none. Another one than the known ends the claim. */
     public CompletableFuture<@Nullable Manifest> read() {
-        return replica.objects().manifest().thenApply(found -> {
+        return replica.objects().manifest().thenCompose(found -> replica.rival().thenApply(reason -> {
+            rival = reason.orElse(null);
             if (!Objects.equals(found == null ? null : found.manifest(), known())) {
                 release();
             }
             stored = found;
             return known();
-        });
+        }));
+    }
+
+    /** Why a copy of this cluster may have written the known manifest; null if none can have. */
+    public @Nullable String rival() {
+        return rival;
+    }
+
+    /** Whether a copy of this cluster may have written a manifest, and an operator has preferred the logs on the disks. */
+    public boolean isOverruled(Manifest manifest) {
+        SoleWriter writer = replica.ports().writer();
+        return writer.disksWin() && manifest.era() > 0 && manifest.era() < writer.era();
     }
 
     /**
@@ -100,7 +114,7 @@ public final class ManifestKeeper {
         } else if (known != null && known.leaderEpoch() > leaderEpoch()) {
             return "the leader of epoch " + known.leaderEpoch() + " has claimed it";
         }
-        return null;
+        return rival;
     }
 
     /** Like {@link #write}, also over the manifest of another cluster or a later leader. */
@@ -112,7 +126,7 @@ public final class ManifestKeeper {
                 != (stored == null ? 0 : stored.manifest().generation())) {
             return refuse("it has changed meanwhile");
         }
-        Manifest next = changed.next(replica.ports().clusterId(), epoch);
+        Manifest next = inEra(changed).next(replica.ports().clusterId(), epoch);
         String version = stored == null ? ObjectStore.ABSENT : stored.version();
         int claim = claimEpoch;
         release();
@@ -129,6 +143,14 @@ public final class ManifestKeeper {
                     }
                     return written;
                 });
+    }
+
+    /** A manifest without an era needs no comparison if it is new, or no second writer has ever been known. */
+    private Manifest inEra(Manifest manifest) {
+        int era = replica.ports().writer().era();
+        return manifest.era() == 0 && (manifest.generation() == 0 || era == SoleWriter.FIRST_ERA)
+                ? manifest.withEra(era)
+                : manifest;
     }
 
     private CompletableFuture<Manifest> remember(Manifest written, String version) {

@@ -17,6 +17,7 @@ import java.util.random.RandomGenerator;
  * @param config the current settings
  * @param inForce whether the feature is in force. Without it no replica uploads, or deletes what only the bucket would
  *     then have; reads and returns go on
+ * @param store changes nothing unless {@code writer} allows it
  * @param background runs what blocks on the disk
  */
 public record TierPorts(
@@ -30,4 +31,11 @@ public record TierPorts(
         Clock clock,
         RandomGenerator random,
         Jobs jobs,
-        Alarms alarms) {}
+        Alarms alarms,
+        SoleWriter writer) {
+
+    /** For a bucket that no other cluster can reach. */
+    public TierPorts(int brokerId, String clusterId, ObjectStore store, Supplier<RemoteConfig> config, BooleanSupplier inForce, Supplier<MetadataImage> image, Background background, Clock clock, RandomGenerator random, Jobs jobs, Alarms alarms) {
+        this(brokerId, clusterId, store, config, inForce, image, background, clock, random, jobs, alarms, SoleWriter.UNRIVALLED);
+    }
+}

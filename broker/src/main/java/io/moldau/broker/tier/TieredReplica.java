@@ -1,5 +1,7 @@
 package io.moldau.broker.tier;
 
+import java.io.IOException;
+import java.util.Optional;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.RemoteLog;
 import io.moldau.broker.log.RemoteRecords;
@@ -119,7 +121,7 @@ public final class TieredReplica implements RemoteLog {
 
     @Override
     public CompletableFuture<@Nullable Tail> tail() {
-        return objects.manifest().thenCompose(stored -> {
+        return objects.manifest().thenCompose(stored -> rival().thenApply(rival -> requireOwn(stored, rival))).thenCompose(stored -> {
             if (stored == null
                     || stored.manifest().startOffset() >= stored.manifest().endOffset()) {
                 return CompletableFuture.completedFuture(null);
@@ -137,6 +139,30 @@ public final class TieredReplica implements RemoteLog {
                             manifest.epochs(),
                             ByteBuffer.wrap(snapshot)));
         });
+    }
+
+    /** Why the bucket may have the records of a copy of this cluster; empty if it cannot. Completes on the loop. */
+    CompletableFuture<Optional<String>> rival() {
+        CompletableFuture<Optional<String>> answer = ports.writer()
+                .checked()
+                .handle((checked, error) -> Optional.ofNullable(error).map(each -> String.valueOf(each.getMessage())));
+        return answer.isDone() ? answer : answer.whenCompleteAsync((rival, error) -> {}, loop());
+    }
+
+    /** A replica that continues a manifest serves its records as its own. */
+    private RemotePartition.@Nullable Stored requireOwn(RemotePartition.@Nullable Stored stored, Optional<String> rival) {
+        if (stored == null) {
+            return null;
+        }
+        Manifest manifest = stored.manifest();
+        String doubt = rival.orElse(null);
+        if (!manifest.clusterId().equals(ports.clusterId())) {
+            doubt = "it belongs to the cluster " + manifest.clusterId();
+        }
+        if (doubt != null) {
+            throw new UncheckedIOException(new IOException(objects.key(RemotePartition.MANIFEST) + " is not continued: " + doubt));
+        }
+        return stored;
     }
 
     /** Begins the next step that is due, unless one is running. */

@@ -1,5 +1,7 @@
 package io.moldau.admin;
 
+import io.moldau.protocol.message.OwnBucketResponse;
+import io.moldau.protocol.message.OwnBucketRequest;
 import io.moldau.config.QuotaEntity;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.DescribeRemoteClusterRequest;
@@ -124,6 +126,16 @@ record ClusterRemote(RequestRouter router) implements RemoteAdmin {
                 .forEach(each -> offsets.computeIfAbsent(each.group(), first -> new TreeMap<>())
                         .put(new TopicPartition(each.topic(), each.partition()), each.offset()));
         return new SavedCluster(topics, acls, quotas, offsets);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> own(boolean fromBackup) {
+        return router.sendToController(
+                        new OwnBucketRequest(fromBackup),
+                        0,
+                        OwnBucketResponse.class,
+                        answer -> ResponseErrors.check(answer.errorCode(), answer.errorMessage()))
+                .thenApply(OwnBucketResponse::wasContested);
     }
 
     @Override

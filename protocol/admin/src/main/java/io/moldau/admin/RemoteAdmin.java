@@ -98,4 +98,16 @@ public interface RemoteAdmin {
      * tiered, or another cluster's.
      */
     CompletableFuture<Restored> restore(String topic, Uuid id, Options options);
+
+    /**
+     * Makes this cluster the writer of its bucket after the alarm {@code bucket-contested}. Takes up to 25 s, and fails if
+     * the other writer still runs.
+     *
+     * @param fromBackup whether partitions continue where the bucket ends; otherwise the records that the bucket has
+     *     beyond a leader's log are set aside
+     * @return whether the bucket was contested; if not, nothing has changed
+     */
+    default CompletableFuture<Boolean> own(boolean fromBackup) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("own"));
+    }
 }

@@ -91,7 +91,7 @@ public final class ApiPermissions {
             // Strays: their names show topics, past the ACLs of topics.
             case DESCRIBE_STRAYS, ALTER_STRAY, OVERRIDE_PARTITION -> requires(ALTER_CLUSTER);
             // The bucket has the topics, groups and ACLs of other clusters.
-            case DESCRIBE_REMOTE_TOPICS, DESCRIBE_REMOTE_CLUSTER -> requires(ALTER_CLUSTER);
+            case DESCRIBE_REMOTE_TOPICS, DESCRIBE_REMOTE_CLUSTER, OWN_BUCKET -> requires(ALTER_CLUSTER);
             case RESTORE_TOPIC -> requires(ALTER_CLUSTER).and(requires(CREATE_IN_CLUSTER));
             // Jobs
             case SCAN -> requires(READ_TOPIC, ScanRequest::topic);

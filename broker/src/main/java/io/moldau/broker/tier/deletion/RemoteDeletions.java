@@ -44,13 +44,15 @@ public final class RemoteDeletions {
 
     /** The progress with one node. A new controller begins again. */
     private static final class Deletion {
+        private final long seenMs;
         private long dueMs;
         private int failures;
         private boolean swept;
         private @Nullable String failure;
 
-        Deletion(long dueMs) {
-            this.dueMs = dueMs;
+        Deletion(long seenMs) {
+            this.seenMs = seenMs;
+            this.dueMs = seenMs;
         }
     }
 
@@ -146,17 +148,22 @@ public final class RemoteDeletions {
             return;
         }
         busy = true;
-        var unused = advance(name, deletion).whenComplete((ended, error) -> {
+        boolean isAllowed = ports.writer().mayDeleteTopic(deletion.seenMs);
+        CompletableFuture<Boolean> step = isAllowed
+                ? advance(name, deletion)
+                : ports.writer().checked().thenApply(checked -> false).whenCompleteAsync((ended, error) -> {}, loop);
+        var unused = step.whenComplete((ended, error) -> {
             busy = false;
             if (error != null) {
                 onFailure(name, deletion, error);
             } else if (ended) {
                 byNode.remove(name);
             } else {
-                deletion.swept = true;
+                deletion.swept |= isAllowed;
                 deletion.failures = 0;
                 deletion.failure = null;
-                deletion.dueMs = nowMs() + ports.config().get().recheckMs();
+                RemoteConfig config = ports.config().get();
+                deletion.dueMs = nowMs() + (isAllowed ? config.recheckMs() : config.retryMs());
             }
             loop.execute(this::work);
         });

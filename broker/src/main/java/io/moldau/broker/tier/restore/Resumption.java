@@ -214,9 +214,15 @@ public final class Resumption implements Duty {
         if (foreign != null) {
             return log.endOffset() > 0 ? lead(awaited, List.of()) : refuse(foreign);
         }
+        if (log.endOffset() > 0 && replica.manifests().isOverruled(manifest)) {
+            continuity.setAdopted(true);
+        }
         boolean isOutrun = !continuity.isAdopted() && Lineage.isOutrun(log, manifest);
         if (isOutrun) {
             continuity.doubt();
+            if (replica.manifests().rival() != null) {
+                return refuse("is not continued: " + replica.manifests().rival());
+            }
         }
         if (manifest.leaderEpoch() > awaited.leaderEpoch()
                 || (isOutrun && manifest.leaderEpoch() == awaited.leaderEpoch())) {

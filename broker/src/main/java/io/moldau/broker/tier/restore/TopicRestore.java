@@ -1,5 +1,6 @@
 package io.moldau.broker.tier.restore;
 
+import io.moldau.broker.tier.bucket.WriterFile;
 import io.moldau.broker.tier.bucket.Bucket;
 import io.moldau.broker.tier.bucket.BucketJson;
 import io.moldau.broker.tier.bucket.Manifest;
@@ -191,7 +192,8 @@ public final class TopicRestore {
                             topics.partitionsOf(order.topic(), order.topicId(), partitions),
                             partition -> fence(partition, ATTEMPTS));
                 })
-                .thenApply(epochs -> epochs.stream().reduce(0, Math::max));
+                .thenCompose(epochs -> WriterFile.noteTakeOver(topics.bucket(), stored.file().clusterId())
+                        .thenApply(noted -> epochs.stream().reduce(0, Math::max)));
     }
 
     /** A partition without a manifest gets an empty one, so that the former owner cannot create it. */

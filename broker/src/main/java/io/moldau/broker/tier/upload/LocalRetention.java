@@ -2,6 +2,7 @@ package io.moldau.broker.tier.upload;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.moldau.protocol.runtime.Clock;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.tier.Duty;
@@ -28,16 +29,21 @@ final class LocalRetention implements Duty {
     /** Counts the changes that found tiering off: a manifest that was requested before one may be emptied since. */
     private int interruptions;
 
+    /** The segments that wait for a renewal of the writer's token, and their last append on the monotonic clock. */
+    private long awaitingEnd = -1;
+
+    private long awaitingSinceMs;
     private long pauseMs;
     private long pausedUntilMs;
 
-    private record Local(long endOffset, int sizeInBytes, long ageStartMs) {
+    private record Local(long endOffset, int sizeInBytes, long lastAppendMs, long ageStartMs) {
         /** A timestamp in the future must not keep a segment, and all after it, on the disk. */
         static Local of(Segment segment) {
             long timestamp = segment.knownMaxTimestamp();
             return new Local(
                     segment.endOffset(),
                     segment.sizeInBytes(),
+                    segment.lastAppendMs(),
                     timestamp < 0 ? segment.lastAppendMs() : Math.min(timestamp, segment.lastAppendMs()));
         }
     }
@@ -69,6 +75,11 @@ final class LocalRetention implements Duty {
         } else if (firstEnd > Math.min(log.highWatermark(), log.recoveryPoint()) || !isWorthReading(firstEnd, dueEnd)) {
             return null;
         }
+        long allowedEnd = Math.min(dueEnd, renewedEnd(segments, dueEnd));
+        if (allowedEnd < firstEnd) {
+            wakeup.after(replica.ports().config().get().retryMs());
+            return null;
+        }
         int truncations = log.integrity().truncations();
         int interruptionsBefore = interruptions;
         return replica.manifests().read().thenCompose(manifest -> {
@@ -77,7 +88,7 @@ final class LocalRetention implements Duty {
                             && Tiering.isOn(replica)
                             && interruptions == interruptionsBefore
                             && truncations == log.integrity().truncations()
-                    ? deleteProven(manifest, dueEnd)
+                    ? deleteProven(manifest, allowedEnd)
                     : completedFuture(0);
         });
     }
@@ -97,6 +108,24 @@ final class LocalRetention implements Duty {
             end = each.endOffset();
         }
         return end;
+    }
+
+    /**
+     * The end of the due segments whose records are older than the writer's token; -1 until there are such. A copy of the
+     * cluster that lacks those records then lacks the token, and cannot replace them in the bucket.
+     */
+    private long renewedEnd(List<Local> segments, long dueEnd) {
+        if (awaitingEnd < segments.get(0).endOffset()) {
+            long lastAppendMs = segments.stream()
+                    .takeWhile(each -> each.endOffset() <= dueEnd)
+                    .mapToLong(Local::lastAppendMs)
+                    .max()
+                    .orElseThrow();
+            Clock clock = replica.ports().clock();
+            awaitingEnd = dueEnd;
+            awaitingSinceMs = clock.monotonicMs() - Math.max(0, clock.wallMs() - lastAppendMs);
+        }
+        return replica.ports().writer().hasRenewedSince(awaitingSinceMs) ? awaitingEnd : -1;
     }
 
     /** The last records of an idle partition leave the disk as well. */
@@ -143,6 +172,7 @@ final class LocalRetention implements Duty {
     /** The offset up to which a manifest has this log's records from their start; -1 if it has not. */
     private long provenEnd(Manifest manifest) {
         return manifest.clusterId().equals(replica.ports().clusterId())
+                        && replica.manifests().rival() == null
                         && manifest.segmentCount() > 0
                         && !manifest.releasing()
                         && manifest.startOffset() <= log.logStartOffset()
@@ -172,6 +202,7 @@ final class LocalRetention implements Duty {
     @Override
     public void onChange() {
         askedEnd = -1;
+        awaitingEnd = -1;
         if (!TopicTiering.of(log.config()).enabled()) {
             interruptions++;
         }

@@ -1,0 +1,182 @@
+package io.moldau.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.sim.check.LocalLog;
+import io.moldau.broker.tier.bucket.Bucket;
+import io.moldau.broker.tier.bucket.WriterFile;
+import io.moldau.broker.tier.writer.WriterGuard;
+import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.message.OwnBucketRequest;
+import io.moldau.protocol.message.OwnBucketResponse;
+import io.moldau.sim.check.BucketLog;
+import io.moldau.sim.client.SimWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Two clusters with the same id, topics and epochs, and one bucket. */
+@ExtendWith(QuietLog.class)
+class TierCloneStoriesTest {
+    private static final String TOPIC = "orders";
+    private static final int LIMIT_MS = 60_000;
+
+    private final World original = new World(1);
+
+    /** The objects of the topic that have changed since the copy was made. */
+    private final List<String> changed = new ArrayList<>();
+
+    @BeforeEach
+    void tierSomeRecords() {
+        original.addTieredBrokers(1, Map.of("default.replication.factor", "1", "min.insync.replicas", "1", "moldau.remote.upload.max.age.ms", "200"));
+        original.createTieredTopic(TOPIC, 1, Map.of("local.retention.ms", "1"));
+        write(original, 20);
+        awaitOffload(original);
+        original.runFor(1_000);
+    }
+
+    private static void write(World world, int records) {
+        SimWriter writer = world.writer(TOPIC, 1, SimWriter.Acks.ALL);
+        world.runUntil(() -> writer.acknowledged() >= records, LIMIT_MS, "records");
+        writer.finish();
+        world.runUntil(writer::isDone, LIMIT_MS, "the last record");
+    }
+
+    private static long localStart(World world) {
+        return LocalLog.on(world.broker(1).disks(), new TopicPartition(TOPIC, 0), Objects.requireNonNull(world.store().topicId(TOPIC)))
+                .get(0).bases().first();
+    }
+
+    private static void awaitOffload(World world) {
+        world.runUntil(
+                () -> world.endOffset(TOPIC, 0) != Long.MAX_VALUE && localStart(world) == world.endOffset(TOPIC, 0),
+                LIMIT_MS,
+                "all records leave the disk");
+    }
+
+    private World copy() {
+        original.bucket().onChange(key -> {
+            if (key.startsWith(Bucket.TOPICS)) {
+                changed.add(key);
+            }
+        });
+        return original.cloneCluster();
+    }
+
+    private static void awaitAlarm(World world, boolean raised) {
+        world.runUntil(() -> world.broker(1).alarms().isRaised(WriterGuard.ALARM) == raised, LIMIT_MS, "the alarm");
+    }
+
+    private static OwnBucketResponse own(World world, boolean fromBackup) {
+        List<OwnBucketResponse> answers = new ArrayList<>();
+        world.operator().askController(new OwnBucketRequest(fromBackup), OwnBucketResponse.class, answers::add);
+        world.runUntil(world.operator()::isDone, LIMIT_MS, world.operator());
+        return answers.get(0);
+    }
+
+    private BucketLog remote() {
+        return BucketLog.all(original.bucket()).get(0);
+    }
+
+    private void assertServesItsOwn() {
+        awaitOffload(original);
+        var reader = original.reader(TOPIC, 1);
+        original.runUntil(() -> reader.nextOffset(0) >= original.endOffset(TOPIC, 0), LIMIT_MS, "all records");
+        assertThat(remote().marks(original.bucket()))
+                .isEqualTo(original.invariants().committed(remote().partition(), 0, original.endOffset(TOPIC, 0)));
+    }
+
+    @Test
+    void neitherChangesTheBucketUntilTheCopyHasStoppedAndTheOriginalOwnsIt() {
+        World clone = copy();
+        long forked = original.endOffset(TOPIC, 0);
+        clone.broker(1).ensureRunning();
+        write(clone, 10);
+        write(original, 10);
+        original.runFor(5_000);
+
+        awaitAlarm(original, true);
+        awaitAlarm(clone, true);
+        assertThat(List.of(localStart(original), localStart(clone))).containsOnly(forked);
+        assertThat(own(original, false).errorMessage()).contains("two clusters with this id");
+        assertThat(changed).isEmpty();
+
+        clone.broker(1).kill();
+        assertThat(own(original, false).wasContested()).isTrue();
+        awaitAlarm(original, false);
+        assertServesItsOwn();
+        assertThat(remote().setAside()).isEmpty();
+    }
+
+    @Test
+    void aCopyDeletesNothingOfAnIdleOriginal() {
+        World clone = copy();
+        clone.broker(1).ensureRunning();
+        clone.operator().configure(TOPIC, "retention.ms", "1");
+        clone.runFor(10_000);
+        clone.operator().deleteTopic(TOPIC);
+        clone.runFor(20_000);
+
+        assertThat(changed).isEmpty();
+        awaitAlarm(original, true);
+        assertServesItsOwn();
+    }
+
+    @Test
+    void aTopicThatACopyDeletesOutlivesAShortStopOfTheOriginal() {
+        original.broker(1).kill();
+        World clone = copy();
+        clone.broker(1).ensureRunning();
+        clone.operator().deleteTopic(TOPIC);
+        clone.runUntil(clone.operator()::isDone, LIMIT_MS, "the deletion");
+        clone.runFor(2_000);
+        original.broker(1).start();
+        original.runFor(20_000);
+
+        awaitAlarm(clone, true);
+        assertServesItsOwn();
+    }
+
+    @Test
+    void aCopyThatLacksRecordsOfTheBucketNeitherWritesNorServesThem() {
+        World clone = copy();
+        write(original, 10);
+        awaitOffload(original);
+        original.broker(1).kill();
+        changed.clear();
+        clone.broker(1).ensureRunning();
+        clone.runFor(10_000);
+
+        awaitAlarm(clone, true);
+        assertThat(clone.endOffset(TOPIC, 0)).isEqualTo(Long.MAX_VALUE);
+        assertThat(changed).isEmpty();
+
+        // It was no copy after all, but the original from a backup.
+        original.invariants().suspend();
+        long end = remote().manifest().endOffset();
+        assertThat(own(clone, true).wasContested()).isTrue();
+        clone.runUntil(() -> clone.endOffset(TOPIC, 0) == end, LIMIT_MS, "a leader at the bucket's end");
+    }
+
+    @Test
+    void restartsAndAnOldOrLostTokenContestNothing() {
+        String key = original.bucket().keys(WriterFile.DIRECTORY).get(0);
+        byte[] old = original.bucket().bytes(key);
+        for (Runnable mishap : List.<Runnable>of(
+                () -> {},
+                () -> original.bucket().put(key, old),
+                () -> original.bucket().put(key, new byte[] {'{'}),
+                () -> original.bucket().remove(key))) {
+            original.broker(1).kill();
+            mishap.run();
+            original.broker(1).start();
+            write(original, 3);
+            awaitOffload(original);
+        }
+        assertThat(own(original, false)).isEqualTo(OwnBucketResponse.builder().build());
+    }
+}
