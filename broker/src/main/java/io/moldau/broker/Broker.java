@@ -1,6 +1,5 @@
 package io.moldau.broker;
 
-import io.moldau.broker.tier.writer.WriterGuard;
 import io.moldau.broker.api.RequestDispatcher;
 import io.moldau.broker.api.cluster.TieringRules;
 import io.moldau.broker.coordinator.Coordinators;
@@ -23,6 +22,7 @@ import io.moldau.broker.telemetry.ClientMetrics;
 import io.moldau.broker.tier.bucket.Bucket;
 import io.moldau.broker.tier.bucket.ObjectStore;
 import io.moldau.broker.tier.watch.TopicInBucket;
+import io.moldau.broker.tier.writer.WriterGuard;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
 import io.moldau.config.RemoteConfig;

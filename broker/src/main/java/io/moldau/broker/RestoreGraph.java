@@ -1,21 +1,20 @@
 package io.moldau.broker;
 
-import io.moldau.broker.api.remote.OwnBucketHandler;
-import io.moldau.broker.tier.writer.WriterGuard;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.remote.DescribeRemoteClusterHandler;
 import io.moldau.broker.api.remote.DescribeRemoteTopicsHandler;
+import io.moldau.broker.api.remote.OwnBucketHandler;
 import io.moldau.broker.api.remote.RestoreTopicHandler;
 import io.moldau.broker.api.remote.RestoringCluster;
 import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.security.acl.AclFeed;
 import io.moldau.broker.tier.bucket.Bucket;
 import io.moldau.broker.tier.bucket.BucketUse;
-import io.moldau.broker.tier.bucket.ObjectStore;
 import io.moldau.broker.tier.restore.ClusterState;
 import io.moldau.broker.tier.restore.Descriptions;
 import io.moldau.broker.tier.restore.RemoteTopics;
 import io.moldau.broker.tier.restore.TopicFiles;
+import io.moldau.broker.tier.writer.WriterGuard;
 import io.moldau.config.Feature;
 import io.moldau.config.RemoteConfig;
 import io.moldau.protocol.security.acl.AclFilter;

@@ -1,10 +1,5 @@
 package io.moldau.broker;
 
-import io.moldau.config.HostPort;
-import io.moldau.broker.tier.bucket.Bucket;
-import org.jspecify.annotations.Nullable;
-import io.moldau.broker.tier.writer.WriterTokens;
-import io.moldau.broker.tier.writer.WriterGuard;
 import io.moldau.broker.control.Forwarder;
 import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.partition.RefusedReplicas;
@@ -12,6 +7,7 @@ import io.moldau.broker.tier.Duty;
 import io.moldau.broker.tier.TierPorts;
 import io.moldau.broker.tier.TierShard;
 import io.moldau.broker.tier.TieredReplica;
+import io.moldau.broker.tier.bucket.Bucket;
 import io.moldau.broker.tier.bucket.BucketUse;
 import io.moldau.broker.tier.bucket.ObjectStore;
 import io.moldau.broker.tier.deletion.RemoteDeletions;
@@ -29,11 +25,15 @@ import io.moldau.broker.tier.restore.UseNote;
 import io.moldau.broker.tier.upload.UploadDuties;
 import io.moldau.broker.tier.upload.UploadTurns;
 import io.moldau.broker.tier.watch.TierMeters;
+import io.moldau.broker.tier.writer.WriterGuard;
+import io.moldau.broker.tier.writer.WriterTokens;
 import io.moldau.config.Feature;
+import io.moldau.config.HostPort;
 import io.moldau.config.RemoteConfig;
 import io.moldau.protocol.metrics.Counters;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The part of a broker's graph that keeps older records in a bucket. Only a broker with a bucket has it. */
 final class TierGraph implements Part {

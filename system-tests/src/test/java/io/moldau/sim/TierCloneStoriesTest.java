@@ -2,7 +2,6 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.sim.check.LocalLog;
 import io.moldau.broker.tier.bucket.Bucket;
 import io.moldau.broker.tier.bucket.WriterFile;
 import io.moldau.broker.tier.writer.WriterGuard;
@@ -10,6 +9,7 @@ import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.OwnBucketRequest;
 import io.moldau.protocol.message.OwnBucketResponse;
 import io.moldau.sim.check.BucketLog;
+import io.moldau.sim.check.LocalLog;
 import io.moldau.sim.client.SimWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,15 @@ class TierCloneStoriesTest {
 
     @BeforeEach
     void tierSomeRecords() {
-        original.addTieredBrokers(1, Map.of("default.replication.factor", "1", "min.insync.replicas", "1", "moldau.remote.upload.max.age.ms", "200"));
+        original.addTieredBrokers(
+                1,
+                Map.of(
+                        "default.replication.factor",
+                        "1",
+                        "min.insync.replicas",
+                        "1",
+                        "moldau.remote.upload.max.age.ms",
+                        "200"));
         original.createTieredTopic(TOPIC, 1, Map.of("local.retention.ms", "1"));
         write(original, 20);
         awaitOffload(original);
@@ -47,8 +55,13 @@ class TierCloneStoriesTest {
     }
 
     private static long localStart(World world) {
-        return LocalLog.on(world.broker(1).disks(), new TopicPartition(TOPIC, 0), Objects.requireNonNull(world.store().topicId(TOPIC)))
-                .get(0).bases().first();
+        return LocalLog.on(
+                        world.broker(1).disks(),
+                        new TopicPartition(TOPIC, 0),
+                        Objects.requireNonNull(world.store().topicId(TOPIC)))
+                .get(0)
+                .bases()
+                .first();
     }
 
     private static void awaitOffload(World world) {

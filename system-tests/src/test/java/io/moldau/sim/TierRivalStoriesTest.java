@@ -7,6 +7,7 @@ import io.moldau.broker.tier.bucket.Bucket;
 import io.moldau.broker.tier.bucket.BucketJson;
 import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.RemotePartition;
+import io.moldau.broker.tier.writer.WriterGuard;
 import io.moldau.config.TopicTiering;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.bucket.BucketFault;
@@ -68,6 +69,11 @@ class TierRivalStoriesTest {
         }
 
         broker.ensureRunning();
+        if (old == Old.DISK_AND_METADATA) {
+            // Only the operator can tell this cluster from a copy.
+            world.runUntil(() -> broker.alarms().isRaised(WriterGuard.ALARM), LIMIT_MS, "the alarm");
+            SimAdmin.of(world, method -> {}).remote().own(true).join();
+        }
 
         assertContinuesAt(end);
         assertThat(broker.disk().paths()).anyMatch(path -> path.contains("-stray/") && path.endsWith(".log"));
@@ -168,7 +174,7 @@ class TierRivalStoriesTest {
         world.operator().configure("orders", "moldau.remote.leader.wait.enable", "false");
 
         world.runUntil(() -> end() == 0, LIMIT_MS, "an empty partition");
-        write(20);
+        write(50);
         assertThat(manifest().endOffset()).isPositive();
         assertThat(world.broker(1).alarms().isRaised(ALARM)).isFalse();
     }

@@ -1,6 +1,5 @@
 package io.moldau.cli;
 
-import io.moldau.cli.remote.RemoteOwn;
 import io.moldau.admin.ClusterAdmin;
 import io.moldau.cli.acl.AclAdd;
 import io.moldau.cli.acl.AclCheck;
@@ -88,6 +87,7 @@ import io.moldau.cli.recover.RecoverConfirm;
 import io.moldau.cli.recover.RecoverInventory;
 import io.moldau.cli.recover.RestoreMetadata;
 import io.moldau.cli.remote.RemoteList;
+import io.moldau.cli.remote.RemoteOwn;
 import io.moldau.cli.remote.RemoteRestore;
 import io.moldau.cli.rules.InvariantsCheck;
 import io.moldau.cli.rules.RulesList;

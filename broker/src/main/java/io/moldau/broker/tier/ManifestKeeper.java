@@ -73,14 +73,16 @@ public final class ManifestKeeper {
 
     /** Reads the manifest; null if the bucket has none. Another one than the known ends the claim. */
     public CompletableFuture<@Nullable Manifest> read() {
-        return replica.objects().manifest().thenCompose(found -> replica.rival().thenApply(reason -> {
-            rival = reason.orElse(null);
-            if (!Objects.equals(found == null ? null : found.manifest(), known())) {
-                release();
-            }
-            stored = found;
-            return known();
-        }));
+        return replica.objects()
+                .manifest()
+                .thenCompose(found -> replica.rival().thenApply(reason -> {
+                    rival = reason.orElse(null);
+                    if (!Objects.equals(found == null ? null : found.manifest(), known())) {
+                        release();
+                    }
+                    stored = found;
+                    return known();
+                }));
     }
 
     /** Why a copy of this cluster may have written the known manifest; null if none can have. */

@@ -1,7 +1,5 @@
 package io.moldau.broker.tier;
 
-import java.io.IOException;
-import java.util.Optional;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.RemoteLog;
 import io.moldau.broker.log.RemoteRecords;
@@ -13,12 +11,14 @@ import io.moldau.config.RemoteConfig;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.transport.client.Backoff;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -121,24 +121,27 @@ public final class TieredReplica implements RemoteLog {
 
     @Override
     public CompletableFuture<@Nullable Tail> tail() {
-        return objects.manifest().thenCompose(stored -> rival().thenApply(rival -> requireOwn(stored, rival))).thenCompose(stored -> {
-            if (stored == null
-                    || stored.manifest().startOffset() >= stored.manifest().endOffset()) {
-                return CompletableFuture.completedFuture(null);
-            }
-            Manifest manifest = stored.manifest();
-            if (manifest.releasing() && partition.awaitedLeadership() == null) {
-                // The leader has all records. A replica that is to lead has no other source.
-                return CompletableFuture.completedFuture(null);
-            }
-            return objects.segmentAt(manifest, manifest.endOffset() - 1)
-                    .thenCompose(last -> objects.read(Objects.requireNonNull(last), SegmentFiles.SNAPSHOT))
-                    .thenApply(snapshot -> new Tail(
-                            manifest.startOffset(),
-                            manifest.endOffset(),
-                            manifest.epochs(),
-                            ByteBuffer.wrap(snapshot)));
-        });
+        return objects.manifest()
+                .thenCompose(stored -> rival().thenApply(rival -> requireOwn(stored, rival)))
+                .thenCompose(stored -> {
+                    if (stored == null
+                            || stored.manifest().startOffset()
+                                    >= stored.manifest().endOffset()) {
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    Manifest manifest = stored.manifest();
+                    if (manifest.releasing() && partition.awaitedLeadership() == null) {
+                        // The leader has all records. A replica that is to lead has no other source.
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    return objects.segmentAt(manifest, manifest.endOffset() - 1)
+                            .thenCompose(last -> objects.read(Objects.requireNonNull(last), SegmentFiles.SNAPSHOT))
+                            .thenApply(snapshot -> new Tail(
+                                    manifest.startOffset(),
+                                    manifest.endOffset(),
+                                    manifest.epochs(),
+                                    ByteBuffer.wrap(snapshot)));
+                });
     }
 
     /** Why the bucket may have the records of a copy of this cluster; empty if it cannot. Completes on the loop. */
@@ -150,7 +153,8 @@ public final class TieredReplica implements RemoteLog {
     }
 
     /** A replica that continues a manifest serves its records as its own. */
-    private RemotePartition.@Nullable Stored requireOwn(RemotePartition.@Nullable Stored stored, Optional<String> rival) {
+    private RemotePartition.@Nullable Stored requireOwn(
+            RemotePartition.@Nullable Stored stored, Optional<String> rival) {
         if (stored == null) {
             return null;
         }
@@ -160,7 +164,8 @@ public final class TieredReplica implements RemoteLog {
             doubt = "it belongs to the cluster " + manifest.clusterId();
         }
         if (doubt != null) {
-            throw new UncheckedIOException(new IOException(objects.key(RemotePartition.MANIFEST) + " is not continued: " + doubt));
+            throw new UncheckedIOException(
+                    new IOException(objects.key(RemotePartition.MANIFEST) + " is not continued: " + doubt));
         }
         return stored;
     }

@@ -43,7 +43,8 @@ public record RemoteWriterNode(int era, long sequence, List<String> tokens) {
         int version = Json.requiredInt(PATH, root, "version");
         if (version != VERSION) {
             throw new MalformedNodeException(PATH + " has version " + version + ", and this release knows " + VERSION);
-        } else if (!root.path("sequence").isIntegralNumber() || !root.path("tokens").isArray()) {
+        } else if (!root.path("sequence").isIntegralNumber()
+                || !root.path("tokens").isArray()) {
             throw new MalformedNodeException(PATH + " lacks its tokens");
         }
         List<String> tokens = new ArrayList<>();

@@ -1,7 +1,5 @@
 package io.moldau.admin;
 
-import io.moldau.protocol.message.OwnBucketResponse;
-import io.moldau.protocol.message.OwnBucketRequest;
 import io.moldau.config.QuotaEntity;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.DescribeRemoteClusterRequest;
@@ -10,6 +8,8 @@ import io.moldau.protocol.message.DescribeRemoteClusterResponse.SavedSetting;
 import io.moldau.protocol.message.DescribeRemoteTopicsRequest;
 import io.moldau.protocol.message.DescribeRemoteTopicsResponse;
 import io.moldau.protocol.message.DescribeRemoteTopicsResponse.RemoteTopicState;
+import io.moldau.protocol.message.OwnBucketRequest;
+import io.moldau.protocol.message.OwnBucketResponse;
 import io.moldau.protocol.message.RestoreTopicRequest;
 import io.moldau.protocol.message.RestoreTopicRequest.RestoredSetting;
 import io.moldau.protocol.message.RestoreTopicResponse;

@@ -1,12 +1,12 @@
 package io.moldau.cli.remote;
 
-import picocli.CommandLine.Option;
 import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code moldau remote own}. */
 @Command(
@@ -18,7 +18,8 @@ import picocli.CommandLine.Command;
 public final class RemoteOwn extends AdminCommand {
     @Option(
             names = "--from-backup",
-            description = "No copy has run: this cluster has come back from a backup, and continues where the bucket ends. Without it, records that the bucket has beyond a leader's log are set aside")
+            description =
+                    "No copy has run: this cluster has come back from a backup, and continues where the bucket ends. Without it, records that the bucket has beyond a leader's log are set aside")
     private boolean fromBackup;
 
     /** A command that writes to {@code console}. */

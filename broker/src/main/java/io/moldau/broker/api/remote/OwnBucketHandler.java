@@ -1,24 +1,24 @@
 package io.moldau.broker.api.remote;
 
+import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.network.Request;
 import io.moldau.broker.tier.restore.RemoteTopics;
 import io.moldau.broker.tier.writer.WriterGuard;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ApiKey;
+import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.OwnBucketRequest;
 import io.moldau.protocol.message.OwnBucketResponse;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import io.moldau.broker.api.ApiHandler;
-import io.moldau.broker.network.Request;
-import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
-import io.moldau.protocol.message.ApiMessage;
 
 /**
  * Makes this cluster the writer of a contested bucket.
  *
  * @param topics null on a broker without a bucket, and so is {@code guard}
  */
-public record OwnBucketHandler(@Nullable RemoteTopics topics, @Nullable WriterGuard guard)
-        implements ApiHandler<OwnBucketRequest> {
+public record OwnBucketHandler(
+        @Nullable RemoteTopics topics, @Nullable WriterGuard guard) implements ApiHandler<OwnBucketRequest> {
     @Override
     public ApiKey api() {
         return ApiKey.OWN_BUCKET;
@@ -31,8 +31,9 @@ public record OwnBucketHandler(@Nullable RemoteTopics topics, @Nullable WriterGu
                 topics,
                 bucket -> Objects.requireNonNull(guard)
                         .own(message.fromBackup())
-                        .thenApply(wasContested ->
-                                OwnBucketResponse.builder().wasContested(wasContested).build()),
+                        .thenApply(wasContested -> OwnBucketResponse.builder()
+                                .wasContested(wasContested)
+                                .build()),
                 error -> failure(message, error));
     }
 

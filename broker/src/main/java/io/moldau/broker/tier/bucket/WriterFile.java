@@ -14,7 +14,15 @@ import java.util.concurrent.CompletableFuture;
  * @param disksWin whether that operator has chosen the logs on the disks over what the bucket had beyond them
  * @param takeOvers rises when a cluster with another id takes a topic over
  */
-public record WriterFile(int version, long sequence, String token, String holder, String rival, int era, boolean disksWin, int takeOvers) {
+public record WriterFile(
+        int version,
+        long sequence,
+        String token,
+        String holder,
+        String rival,
+        int era,
+        boolean disksWin,
+        int takeOvers) {
     public static final int VERSION = 1;
 
     /** Below it each cluster id has its file. */
@@ -45,7 +53,14 @@ public record WriterFile(int version, long sequence, String token, String holder
             }
             WriterFile file = BucketJson.read(key, found.bytes(), WriterFile.class, VERSION);
             byte[] next = BucketJson.write(new WriterFile(
-                    VERSION, file.sequence, file.token, file.holder, file.rival, file.era, file.disksWin, file.takeOvers + 1));
+                    VERSION,
+                    file.sequence,
+                    file.token,
+                    file.holder,
+                    file.rival,
+                    file.era,
+                    file.disksWin,
+                    file.takeOvers + 1));
             return bucket.call(store -> store.putIf(key, next, found.version()))
                     .thenCompose(version -> version == null
                             ? noteTakeOver(bucket, key, attempts - 1)

@@ -1,12 +1,12 @@
 package io.moldau.broker.tier.restore;
 
-import io.moldau.broker.tier.bucket.WriterFile;
 import io.moldau.broker.tier.bucket.Bucket;
 import io.moldau.broker.tier.bucket.BucketJson;
 import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.ObjectStore;
 import io.moldau.broker.tier.bucket.RemotePartition;
 import io.moldau.broker.tier.bucket.TopicFile;
+import io.moldau.broker.tier.bucket.WriterFile;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.ConfigException;
 import io.moldau.config.KeyTable;
@@ -192,7 +192,8 @@ public final class TopicRestore {
                             topics.partitionsOf(order.topic(), order.topicId(), partitions),
                             partition -> fence(partition, ATTEMPTS));
                 })
-                .thenCompose(epochs -> WriterFile.noteTakeOver(topics.bucket(), stored.file().clusterId())
+                .thenCompose(epochs -> WriterFile.noteTakeOver(
+                                topics.bucket(), stored.file().clusterId())
                         .thenApply(noted -> epochs.stream().reduce(0, Math::max)));
     }
 

@@ -2,7 +2,6 @@ package io.moldau.broker.tier.upload;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.moldau.protocol.runtime.Clock;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.tier.Duty;
@@ -10,6 +9,7 @@ import io.moldau.broker.tier.TieredReplica;
 import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.config.RemoteConfig;
 import io.moldau.config.TopicTiering;
+import io.moldau.protocol.runtime.Clock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

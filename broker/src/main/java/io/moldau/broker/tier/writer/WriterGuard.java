@@ -2,8 +2,6 @@ package io.moldau.broker.tier.writer;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import java.util.ArrayDeque;
-import java.util.Queue;
 import io.moldau.broker.tier.SoleWriter;
 import io.moldau.broker.tier.bucket.ObjectStore;
 import io.moldau.broker.tier.bucket.WriterFile;
@@ -14,9 +12,11 @@ import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -83,7 +83,8 @@ public final class WriterGuard implements SoleWriter {
     private boolean busy;
 
     /** Sends no request until topics may be tiered, or a caller needs an answer. */
-    public WriterGuard(WriterTokens tokens, Clock clock, Supplier<RemoteConfig> config, BooleanSupplier inForce, Alarms alarms) {
+    public WriterGuard(
+            WriterTokens tokens, Clock clock, Supplier<RemoteConfig> config, BooleanSupplier inForce, Alarms alarms) {
         this.tokens = tokens;
         this.loop = tokens.bucket().loop();
         this.clock = clock;
@@ -177,7 +178,9 @@ public final class WriterGuard implements SoleWriter {
         } else if (timer != null) {
             timer.cancel();
         }
-        boolean isNeeded = era > 0 || inForce.getAsBoolean() || wantedMs.get() != NEVER
+        boolean isNeeded = era > 0
+                || inForce.getAsBoolean()
+                || wantedMs.get() != NEVER
                 || !(readers.isEmpty() && writers.isEmpty() && seizures.isEmpty());
         if (!isNeeded) {
             timer = loop.schedule(periodMs(), this::round);
@@ -187,13 +190,17 @@ public final class WriterGuard implements SoleWriter {
         long begunMs = clock.monotonicMs();
         Seizure order = seizures.poll();
         var unused = tokens.look()
-                .thenCompose(first -> (order == null || !first.isContested() ? completedFuture(first) : tokens.seize(order.disksWin()))
+                .thenCompose(first -> (order == null || !first.isContested()
+                                ? completedFuture(first)
+                                : tokens.seize(order.disksWin()))
                         .thenCompose(look -> proceed(look, begunMs))
                         .thenApply(done -> first.isContested()))
                 .whenComplete((wasContested, error) -> {
                     busy = false;
                     timer = loop.schedule(seizures.isEmpty() ? periodMs() : 0, this::round);
-                    String reason = error == null ? null : String.valueOf(Steps.cause(error).getMessage());
+                    String reason = error == null
+                            ? null
+                            : String.valueOf(Steps.cause(error).getMessage());
                     if (reason != null) {
                         failAll(reason);
                     }
@@ -270,8 +277,9 @@ public final class WriterGuard implements SoleWriter {
     }
 
     private void onContested(WriterFile file) {
-        String reason = "two clusters with this id have used " + tokens.bucket().store().name() + ": the metadata store of "
-                + file.rival() + " lacks the token that " + file.holder() + " has written there";
+        String reason =
+                "two clusters with this id have used " + tokens.bucket().store().name() + ": the metadata store of "
+                        + file.rival() + " lacks the token that " + file.holder() + " has written there";
         checkedUntilMs = NEVER;
         contest = reason;
         alarms.raise(

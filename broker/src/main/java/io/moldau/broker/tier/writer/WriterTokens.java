@@ -61,7 +61,8 @@ public final class WriterTokens {
     private String ownToken = "";
 
     /** @param broker describes this broker to the operator of another cluster */
-    public WriterTokens(Bucket bucket, MetadataStore store, String clusterId, Supplier<String> broker, RandomGenerator random) {
+    public WriterTokens(
+            Bucket bucket, MetadataStore store, String clusterId, Supplier<String> broker, RandomGenerator random) {
         this.bucket = bucket;
         this.store = store;
         this.key = WriterFile.keyOf(clusterId);
@@ -97,7 +98,9 @@ public final class WriterTokens {
             try {
                 return found == null
                         ? new Look(null, ObjectStore.ABSENT)
-                        : new Look(BucketJson.read(key, found.bytes(), WriterFile.class, WriterFile.VERSION), found.version());
+                        : new Look(
+                                BucketJson.read(key, found.bytes(), WriterFile.class, WriterFile.VERSION),
+                                found.version());
             } catch (UncheckedIOException e) {
                 if (found != null && e.getCause() instanceof DamagedObjectException) {
                     return new Look(null, found.version());
@@ -129,9 +132,11 @@ public final class WriterTokens {
      */
     CompletableFuture<Look> renew(Look look) {
         WriterFile file = look.file();
-        return offer(node -> file == null || file.era() <= node.era()
-                        ? node
-                        : new RemoteWriterNode(file.era(), node.sequence(), node.tokens()), ATTEMPTS)
+        return offer(
+                        node -> file == null || file.era() <= node.era()
+                                ? node
+                                : new RemoteWriterNode(file.era(), node.sequence(), node.tokens()),
+                        ATTEMPTS)
                 .thenCompose(node -> replace(look, node, ATTEMPTS));
     }
 
@@ -143,9 +148,10 @@ public final class WriterTokens {
                 return completedFuture(new Look(next, version));
             }
             requireAttempts(attempts, key);
-            return look().thenCompose(now -> now.isContested() || (now.file() != null && now.file().sequence() >= next.sequence())
-                    ? completedFuture(now)
-                    : replace(now, node, attempts - 1));
+            return look().thenCompose(now ->
+                    now.isContested() || (now.file() != null && now.file().sequence() >= next.sequence())
+                            ? completedFuture(now)
+                            : replace(now, node, attempts - 1));
         });
     }
 
@@ -157,7 +163,9 @@ public final class WriterTokens {
                     Math.max(node.era(), file == null ? 0 : file.era()) + 1,
                     Math.max(node.sequence(), file == null ? 0 : file.sequence()),
                     node.tokens());
-            return offer(change, ATTEMPTS).thenCompose(node -> put(fileOf(node, look, disksWin), look)).thenCompose(version -> look());
+            return offer(change, ATTEMPTS)
+                    .thenCompose(node -> put(fileOf(node, look, disksWin), look))
+                    .thenCompose(version -> look());
         });
     }
 
@@ -180,8 +188,8 @@ public final class WriterTokens {
     /** Adds a token to the node. */
     private CompletableFuture<RemoteWriterNode> offer(UnaryOperator<RemoteWriterNode> change, int attempts) {
         return readNode().thenCompose(stored -> {
-            RemoteWriterNode next = change.apply(
-                            stored.map(node -> RemoteWriterNode.decode(node.data())).orElse(NO_TOKENS))
+            RemoteWriterNode next = change.apply(stored.map(node -> RemoteWriterNode.decode(node.data()))
+                            .orElse(NO_TOKENS))
                     .with(HexFormat.of().toHexDigits(random.nextLong()));
             return writeNode(stored, next.encode(), attempts)
                     .thenCompose(written -> written ? completedFuture(next) : offer(change, attempts - 1));
@@ -196,12 +204,17 @@ public final class WriterTokens {
     /** Completes with false if the node is no longer the one that was read, or its parent had to be created. */
     private CompletableFuture<Boolean> writeNode(Optional<StoredNode> before, byte[] data, int attempts) {
         requireAttempts(attempts, RemoteWriterNode.PATH);
-        return commit(before.isPresent()
-                        ? StoreOp.set(RemoteWriterNode.PATH, data, before.get().version())
-                        : StoreOp.create(RemoteWriterNode.PATH, data))
+        return commit(
+                        before.isPresent()
+                                ? StoreOp.set(
+                                        RemoteWriterNode.PATH,
+                                        data,
+                                        before.get().version())
+                                : StoreOp.create(RemoteWriterNode.PATH, data))
                 .thenCompose(outcome -> {
                     if (outcome.failedWith(StoreError.NO_NODE)) {
-                        return commit(StoreOp.create(RulesNode.PARENT, StoreOp.NO_DATA)).thenApply(created -> false);
+                        return commit(StoreOp.create(RulesNode.PARENT, StoreOp.NO_DATA))
+                                .thenApply(created -> false);
                     }
                     return completedFuture(!outcome.failedWith(StoreError.BAD_VERSION)
                             && !outcome.failedWith(StoreError.NODE_EXISTS)
