@@ -114,7 +114,7 @@ class KeyTableTest {
                         "unknown to Kafka",
                         "errors.deadletterqueue.group.enable",
                         "unknown to Kafka"));
-        assertThat(KeyTable.topic().keys()).hasSize(36 + 3);
+        assertThat(KeyTable.topic().keys()).hasSize(36 + 4);
     }
 
     @Test
