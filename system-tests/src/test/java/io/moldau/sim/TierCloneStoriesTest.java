@@ -2,15 +2,23 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.log.checkpoint.LeaderEpochFile;
 import io.moldau.broker.tier.bucket.Bucket;
+import io.moldau.broker.tier.bucket.BucketJson;
+import io.moldau.broker.tier.bucket.Manifest;
+import io.moldau.broker.tier.bucket.RemotePartition;
 import io.moldau.broker.tier.bucket.WriterFile;
+import io.moldau.broker.tier.restore.Resumption;
 import io.moldau.broker.tier.writer.WriterGuard;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.OwnBucketRequest;
 import io.moldau.protocol.message.OwnBucketResponse;
+import io.moldau.sim.bucket.BucketFault;
 import io.moldau.sim.check.BucketLog;
 import io.moldau.sim.check.LocalLog;
 import io.moldau.sim.client.SimWriter;
+import io.moldau.sim.runtime.SimClock;
+import io.moldau.sim.runtime.SimProcess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +26,8 @@ import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two clusters with the same id, topics and epochs, and one bucket. */
 @ExtendWith(QuietLog.class)
@@ -191,5 +201,112 @@ class TierCloneStoriesTest {
             awaitOffload(original);
         }
         assertThat(own(original, false)).isEqualTo(OwnBucketResponse.builder().build());
+    }
+
+    /** Both write the same offsets while only the copy reaches the bucket. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theRecordsThatACopyHasUploadedAreSetAside(boolean inTheSameEpoch) throws Exception {
+        long forked = original.endOffset(TOPIC, 0);
+        if (inTheSameEpoch) {
+            original.broker(1).stop();
+            original.runFor(20_000);
+        }
+        World clone = copy();
+        original.bucket().inject(BucketFault.FAILING);
+        original.broker(1).ensureRunning();
+        write(original, 30);
+        original.broker(1).pause();
+        original.bucket().heal();
+        clone.broker(1).ensureRunning();
+        write(clone, 10);
+        awaitOffload(clone);
+        clone.broker(1).kill();
+        assertThat(LeaderEpochFile.read(original.broker(1).disk(), TOPIC + "-0")
+                        .equals(remote().manifest().epochs()))
+                .isEqualTo(inTheSameEpoch);
+        original.broker(1).resume();
+        awaitAlarm(original, true);
+        // A read leaves the copy's manifest in the cache.
+        var early = original.reader(TOPIC, 1);
+        original.runUntil(() -> early.nextOffset(0) > forked, LIMIT_MS, "the old records");
+
+        assertThat(own(original, false).wasContested()).isTrue();
+
+        assertServesItsOwn();
+        assertThat(remote().manifest().setAside())
+                .singleElement()
+                .returns(forked, aside -> aside.page().baseOffset());
+    }
+
+    @Test
+    void segmentsThatEqualTheLogStayAndTheBucketWinsOverAnOldDiskAgain() {
+        original.operator().configure(TOPIC, "local.retention.ms", "-1");
+        original.operator().configure(TOPIC, "local.retention.bytes", "-1");
+        write(original, 20);
+        original.runFor(2_000);
+        World clone = copy();
+        clone.broker(1).ensureRunning();
+        awaitAlarm(original, true);
+        clone.broker(1).kill();
+        assertThat(own(original, false).wasContested()).isTrue();
+        SimNode broker = original.broker(1);
+        broker.disk().flush();
+        var old = broker.disk().copy("");
+        write(original, 20);
+        long end = original.endOffset(TOPIC, 0);
+        original.runUntil(() -> remote().manifest().endOffset() == end, LIMIT_MS, "the uploads");
+
+        original.invariants().suspend();
+        broker.kill();
+        broker.disk().restore(old);
+        broker.start();
+        original.runFor(10_000);
+
+        assertThat(original.endOffset(TOPIC, 0)).isEqualTo(end);
+        assertThat(remote().setAside()).isEmpty();
+    }
+
+    @Test
+    void theRetentionOfACopyIsNoOrderForTheOriginal() {
+        original.broker(1).kill();
+        original.invariants().suspend();
+        World clone = copy();
+        clone.invariants().suspend();
+        clone.broker(1).ensureRunning();
+        clone.operator().configure(TOPIC, "retention.ms", "1");
+        clone.runUntil(() -> remote().manifest().startOffset() > 0, LIMIT_MS, "the copy's retention");
+        clone.broker(1).kill();
+        original.broker(1).start();
+        awaitAlarm(original, true);
+
+        assertThat(own(original, false).wasContested()).isTrue();
+
+        original.runUntil(
+                () -> original.broker(1).alarms().isRaised("bucket-failing"), 2 * LIMIT_MS, "an alarm for the loss");
+    }
+
+    @Test
+    void aFormerOwnerRaisesAnAlarmAndServesNothingOfItsSuccessorOnAnEmptyDisk() {
+        original.invariants().suspend();
+        String key = Bucket.directoryOf(
+                        TOPIC, Objects.requireNonNull(original.store().topicId(TOPIC))) + "0/"
+                + RemotePartition.MANIFEST;
+        original.runFor(20_000);
+        Manifest own = remote().manifest();
+        original.bucket().put(key, BucketJson.write(own.next("successor", own.leaderEpoch())));
+        var successor = new SimProcess("successor", original.timeline(), new SimClock(original.timeline()));
+        var unused = WriterFile.noteTakeOver(
+                new Bucket(original.bucket().in(successor), successor.loop("restore")), own.clusterId());
+        SimNode broker = original.broker(1);
+        original.runUntil(() -> broker.alarms().isRaised("bucket-failing"), 2 * LIMIT_MS, "an alarm of the idle owner");
+
+        broker.kill();
+        broker.loseDisk(0);
+        broker.start();
+        original.runFor(20_000);
+
+        assertThat(broker.alarms().isRaised(Resumption.ALARM)).isTrue();
+        assertThat(original.endOffset(TOPIC, 0)).isEqualTo(Long.MAX_VALUE);
     }
 }

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * of a {@link Duty} may send a request through it, so no two overlap.
  */
 public final class ManifestKeeper {
+    static final String UNCOMPARED = "a copy of this cluster may have written it, and no leader has compared it since";
+
     private static final int NO_CLAIM = -1;
 
     private final TieredReplica replica;
@@ -27,6 +29,9 @@ public final class ManifestKeeper {
     private int claimEpoch = NO_CLAIM;
 
     private @Nullable String rival;
+
+    /** {@link SoleWriter#takeOvers} when the last read began. */
+    private int takeOvers;
 
     /** To a conditional write; it has neither part if the store has refused. */
     private record Answer(
@@ -46,7 +51,10 @@ public final class ManifestKeeper {
      * none yet.
      */
     public @Nullable Manifest claimed() {
-        if (claimEpoch == NO_CLAIM || claimEpoch != leaderEpoch()) {
+        if (claimEpoch == NO_CLAIM
+                || claimEpoch != leaderEpoch()
+                || takeOvers != replica.ports().writer().takeOvers()
+                || isUncompared(known())) {
             return null;
         }
         return stored != null
@@ -73,10 +81,12 @@ public final class ManifestKeeper {
 
     /** Reads the manifest; null if the bucket has none. Another one than the known ends the claim. */
     public CompletableFuture<@Nullable Manifest> read() {
+        int takeOversBefore = replica.ports().writer().takeOvers();
         return replica.objects()
                 .manifest()
                 .thenCompose(found -> replica.rival().thenApply(reason -> {
                     rival = reason.orElse(null);
+                    takeOvers = takeOversBefore;
                     if (!Objects.equals(found == null ? null : found.manifest(), known())) {
                         release();
                     }
@@ -87,7 +97,18 @@ public final class ManifestKeeper {
 
     /** Why a copy of this cluster may have written the known manifest; null if none can have. */
     public @Nullable String rival() {
+        return rival == null && isUncompared(known()) ? UNCOMPARED : rival;
+    }
+
+    /** Why this cluster was not known to be the bucket's only writer at the last read; null if it was. */
+    public @Nullable String contest() {
         return rival;
+    }
+
+    /** Whether a manifest is from before an operator has ended a contest, so that its leader epochs prove nothing. */
+    public boolean isUncompared(@Nullable Manifest manifest) {
+        int era = replica.ports().writer().era();
+        return manifest != null && era > SoleWriter.FIRST_ERA && manifest.era() != era;
     }
 
     /** Whether a copy of this cluster may have written a manifest, and an operator has preferred the logs on the disks. */

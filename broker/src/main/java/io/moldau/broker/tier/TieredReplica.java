@@ -162,6 +162,8 @@ public final class TieredReplica implements RemoteLog {
         String doubt = rival.orElse(null);
         if (!manifest.clusterId().equals(ports.clusterId())) {
             doubt = "it belongs to the cluster " + manifest.clusterId();
+        } else if (doubt == null && manifests.isOverruled(manifest) && partition.awaitedLeadership() == null) {
+            doubt = ManifestKeeper.UNCOMPARED;
         }
         if (doubt != null) {
             throw new UncheckedIOException(

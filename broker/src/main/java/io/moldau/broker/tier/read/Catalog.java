@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the segments of one partition in the bucket. It keeps using a manifest until that lacks an offset, belongs to
- * another history than the log, or names an object that is gone. On the partition's loop.
+ * another history than the log, or names an object that is gone; or until more records leave the disk.
+ * On the partition's loop.
  */
 final class Catalog {
     /** The heap of a segment's or a page's entry. */
@@ -29,6 +30,9 @@ final class Catalog {
     private final RemotePartition objects;
     private final ObjectCache cache;
     private final int chunkBytes;
+
+    /** The local start offset at the last request for the manifest. */
+    private long border = -1;
 
     Catalog(Log log, RemotePartition objects, ObjectCache cache, int chunkBytes) {
         this.log = log;
@@ -71,6 +75,11 @@ final class Catalog {
     }
 
     private CompletableFuture<Manifest> manifest() {
+        if (border != log.localStartOffset()) {
+            // Above its border a manifest may list the segments of a copy of the cluster, under the same leader epochs.
+            border = log.localStartOffset();
+            forgetManifest();
+        }
         return cache.get(
                 objects.key(RemotePartition.MANIFEST),
                 () -> objects.manifest().thenApply(stored -> {

@@ -142,7 +142,16 @@ public final class Resumption implements Duty {
     private @Nullable CompletableFuture<?> checkLate() {
         Manifest known = replica.manifests().known();
         int epoch = replica.manifests().leaderEpoch();
-        if (!continuity.isUnchecked() || known == null || epoch < 0) {
+        if (known == null || epoch < 0) {
+            return null;
+        } else if (known.leaderEpoch() > epoch
+                && foreign(known) == null
+                && replica.manifests().contest() == null
+                && replica.manifests().isUncompared(known)) {
+            // The later epoch is the other writer's, and no election of this cluster would pass it.
+            continuity.setUnchecked(true);
+            return raiseEpoch(epoch, known);
+        } else if (!continuity.isUnchecked()) {
             return null;
         } else if (foreign(known) == null && Lineage.isOutrun(replica.log(), known)) {
             return raiseEpoch(epoch, known);
@@ -220,12 +229,13 @@ public final class Resumption implements Duty {
         boolean isOutrun = !continuity.isAdopted() && Lineage.isOutrun(log, manifest);
         if (isOutrun) {
             continuity.doubt();
-            if (replica.manifests().rival() != null) {
-                return refuse("is not continued: " + replica.manifests().rival());
+            if (replica.manifests().contest() != null) {
+                return refuse("is not continued: " + replica.manifests().contest());
             }
         }
         if (manifest.leaderEpoch() > awaited.leaderEpoch()
-                || (isOutrun && manifest.leaderEpoch() == awaited.leaderEpoch())) {
+                || ((isOutrun || replica.manifests().isOverruled(manifest))
+                        && manifest.leaderEpoch() == awaited.leaderEpoch())) {
             return raiseEpoch(awaited.leaderEpoch(), manifest);
         } else if (isOutrun && log.sizeInBytes() > 0) {
             // Not deleted: only a manifest says that the bucket has these records.

@@ -151,14 +151,28 @@ final class Claim implements Duty {
             return failedFuture(
                     new IOException(replica.objects().key(RemotePartition.MANIFEST) + " is left alone: " + obstacle));
         }
-        return agree(found, commonEnd(found))
+        int era = replica.ports().writer().era();
+        return (manifests.isUncompared(found) ? comparedEnd(found) : completedFuture(commonEnd(found)))
+                .thenCompose(common -> agree(found, common))
                 .thenCompose(agreed -> stillLeads(epoch)
-                        ? manifests.write(agreed.withReleasing(false))
+                        ? manifests.write(agreed.withReleasing(false).withEra(era))
                         : failedFuture(new IOException("the leader has changed")))
                 .thenApply(written -> {
                     orphans.requestTwice();
                     return written.endOffset();
                 });
+    }
+
+    /** Like {@link #commonEnd}, for a manifest that a copy of this cluster may have written. */
+    private CompletableFuture<Long> comparedEnd(Manifest found) {
+        long start = log.logStartOffset();
+        if (manifests.isOverruled(found) && found.startOffset() > start) {
+            // What the copy has deleted is no order of this cluster's users.
+            return log.tier().hasRemoteRecords()
+                    ? lacks(start, Math.min(found.startOffset(), log.localStartOffset()))
+                    : completedFuture(start);
+        }
+        return new ContentCheck(replica).sameEnd(found, commonEnd(found));
     }
 
     /** The manifest with only this log's records, from the log's start or below up to at least its first segment. */
@@ -263,9 +277,12 @@ final class Claim implements Duty {
     }
 
     private <T> CompletableFuture<T> lacks(long offset) {
-        long localStart = log.localStartOffset();
+        return lacks(offset, log.localStartOffset());
+    }
+
+    private <T> CompletableFuture<T> lacks(long offset, long end) {
         return failedFuture(new IOException(replica.ports().store().name() + " lacks "
-                + new OffsetRange(offset, localStart) + ", which have left the disk. Check " + RemoteConfig.URL
-                + "; if they are lost, delete the records before offset " + localStart));
+                + new OffsetRange(offset, end) + ", which have left the disk. Check " + RemoteConfig.URL
+                + "; if they are lost, delete the records before offset " + end));
     }
 }
