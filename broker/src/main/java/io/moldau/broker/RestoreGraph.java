@@ -17,6 +17,7 @@ import io.moldau.broker.tier.restore.TopicFiles;
 import io.moldau.broker.tier.writer.WriterGuard;
 import io.moldau.config.Feature;
 import io.moldau.config.RemoteConfig;
+import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.protocol.security.acl.AclFilter;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -43,6 +44,8 @@ record RestoreGraph(List<ApiHandler<?>> handlers) implements Part {
                     new ClusterState(
                             topicFiles(broker),
                             () -> acls == null ? List.of() : acls.image().list(AclFilter.ALL),
+                            broker.configs().ofGroups()::all,
+                            () -> Feature.levelsIn(broker.configs().stored().of(ConfigEntity.defaultBroker())),
                             ports.store(),
                             relations.catalog(),
                             relations.gatherer(),

@@ -5,6 +5,8 @@ import io.moldau.broker.log.checkpoint.WitnessFile;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.store.LogStore;
 import io.moldau.broker.metadata.StoredConfigs;
+import io.moldau.config.Feature;
+import io.moldau.config.TopicTiering;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.ProducerIdBlocks;
@@ -54,6 +56,11 @@ final class Witness {
     /** The paths of the nodes with settings of this broker or of a topic. */
     private final Set<String> settings = new TreeSet<>();
 
+    /** What a recovery from the disks needs to know before the first broker starts. */
+    private final Set<String> tiered = new TreeSet<>();
+
+    private Map<String, Integer> levels = Map.of();
+
     /** The highest count that the store had for certain. */
     private long stored;
 
@@ -96,6 +103,13 @@ final class Witness {
             settings.remove(StorePaths.config(entity));
         } else if (isTopic || brokerEntities().contains(entity)) {
             settings.add(StorePaths.config(entity));
+        }
+        if (entity.equals(ConfigEntity.defaultBroker())) {
+            levels = Feature.levelsIn(config.orElse(Map.of()));
+        } else if (isTopic && TopicTiering.isOn(TopicTiering.ENABLE, config.orElse(Map.of()))) {
+            tiered.add(entity.name());
+        } else if (isTopic) {
+            tiered.remove(entity.name());
         }
         count();
     }
@@ -299,7 +313,7 @@ final class Witness {
     }
 
     private void writeFiles(Runnable done) {
-        WitnessFile file = new WitnessFile(stored, List.copyOf(settings));
+        WitnessFile file = new WitnessFile(stored, List.copyOf(settings), levels, List.copyOf(tiered));
         List<LogDir> directories = onlineDirectories();
         ports.background().run(() -> write(file, directories), loop, (written, error) -> done.run());
     }

@@ -100,7 +100,7 @@ final class SimCommands {
         return run(console -> new RecoverConfirm(console, settings -> admin(), this::now), "--all", "--execute");
     }
 
-    private String run(Function<Console, AdminCommand> create, String... arguments) {
+    String run(Function<Console, AdminCommand> create, String... arguments) {
         var output = new ByteArrayOutputStream();
         var stream = new PrintStream(output, true, UTF_8);
         AdminCommand command =

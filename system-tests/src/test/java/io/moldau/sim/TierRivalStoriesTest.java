@@ -2,6 +2,7 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.admin.ConfigResource;
 import io.moldau.admin.SimAdmin;
 import io.moldau.broker.tier.bucket.Bucket;
 import io.moldau.broker.tier.bucket.BucketJson;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -144,15 +146,21 @@ class TierRivalStoriesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void anEmptyLogWaitsForABucketThatLooksEmpty(boolean tiered) {
+    @ValueSource(strings = {"on", "off", "unset"})
+    void anEmptyLogWaitsForABucketThatLooksEmpty(String tiering) {
         begin(1);
         write(50);
         long end = manifest().endOffset();
-        if (!tiered) {
+        if (!tiering.equals("on")) {
             world.bucket().inject(BucketFault.FAILING);
             world.operator().configure("orders", TopicTiering.ENABLE, "false");
             world.runFor(1_000);
+        }
+        if (tiering.equals("unset")) {
+            SimAdmin.of(world, method -> {})
+                    .configs()
+                    .alter(ConfigResource.topic("orders"), Map.of(), Set.of(TopicTiering.ENABLE))
+                    .join();
         }
         Map<String, byte[]> objects = loseDiskAndBucket();
 
@@ -207,6 +215,7 @@ class TierRivalStoriesTest {
         objects.keySet().forEach(world.bucket()::remove);
         broker.start();
         world.runFor(30_000);
+
         assertThat(end()).isEqualTo(NO_LEADER);
         assertThat(broker.alarms().isRaised(ALARM)).isTrue();
         return objects;

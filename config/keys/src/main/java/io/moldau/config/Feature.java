@@ -1,7 +1,9 @@
 package io.moldau.config;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
@@ -49,6 +51,17 @@ public record Feature(String name, int highest) {
     /** The feature of this name, if this release has it. */
     public static Optional<Feature> named(String name) {
         return ALL.stream().filter(feature -> feature.name.equals(name)).findFirst();
+    }
+
+    /** The valid levels among a broker's stored settings, by the names of their features; sorted. */
+    public static Map<String, Integer> levelsIn(Map<String, String> stored) {
+        Map<String, Integer> levels = new TreeMap<>();
+        for (Feature feature : ALL) {
+            if (KeyTable.broker().get(feature.key()).findIn(stored) instanceof Integer level) {
+                levels.put(feature.name, level);
+            }
+        }
+        return levels;
     }
 
     /** The broker key that holds the level of the feature with this name, also in another release. */

@@ -7,6 +7,7 @@ import io.moldau.protocol.message.DescribeRemoteClusterResponse;
 import io.moldau.protocol.message.DescribeRemoteClusterResponse.SavedSetting;
 import io.moldau.protocol.message.DescribeRemoteTopicsRequest;
 import io.moldau.protocol.message.DescribeRemoteTopicsResponse;
+import io.moldau.protocol.message.DescribeRemoteTopicsResponse.RemoteTopicSetting;
 import io.moldau.protocol.message.DescribeRemoteTopicsResponse.RemoteTopicState;
 import io.moldau.protocol.message.OwnBucketRequest;
 import io.moldau.protocol.message.OwnBucketResponse;
@@ -79,7 +80,9 @@ record ClusterRemote(RequestRouter router) implements RemoteAdmin {
                 topic.startOffsets(),
                 topic.endOffsets(),
                 topic.bytes(),
-                topic.uploadedUntilMs());
+                topic.uploadedUntilMs(),
+                topic.settings().stream()
+                        .collect(Collectors.toMap(RemoteTopicSetting::name, RemoteTopicSetting::value)));
     }
 
     @Override
@@ -125,7 +128,18 @@ record ClusterRemote(RequestRouter router) implements RemoteAdmin {
         answer.offsets()
                 .forEach(each -> offsets.computeIfAbsent(each.group(), first -> new TreeMap<>())
                         .put(new TopicPartition(each.topic(), each.partition()), each.offset()));
-        return new SavedCluster(topics, acls, quotas, offsets);
+        Map<String, Map<TopicPartition, Long>> shareOffsets = new TreeMap<>();
+        answer.shareOffsets()
+                .forEach(each -> shareOffsets
+                        .computeIfAbsent(each.group(), first -> new TreeMap<>())
+                        .put(new TopicPartition(each.topic(), each.partition()), each.offset()));
+        Map<String, Map<String, String>> settings = new TreeMap<>();
+        answer.groupSettings()
+                .forEach(each -> settings.computeIfAbsent(each.group(), first -> new TreeMap<>())
+                        .put(each.name(), each.value()));
+        Map<String, Integer> levels = new TreeMap<>();
+        answer.levels().forEach(each -> levels.put(each.feature(), each.level()));
+        return new SavedCluster(topics, acls, quotas, offsets, shareOffsets, settings, levels);
     }
 
     @Override

@@ -36,6 +36,7 @@ public interface RemoteAdmin {
      * @param startOffsets of each partition
      * @param endOffsets of each partition, exclusive
      * @param uploadedUntilMs when the latest uploaded record was appended, or −1
+     * @param settings its own, and the limits of retention that it has inherited; none from a broker before 0.8.0
      */
     record RemoteTopic(
             String name,
@@ -47,7 +48,34 @@ public interface RemoteAdmin {
             List<Long> startOffsets,
             List<Long> endOffsets,
             long bytes,
-            long uploadedUntilMs) {}
+            long uploadedUntilMs,
+            Map<String, String> settings) {
+        /** Without settings. */
+        public RemoteTopic(
+                String name,
+                Uuid id,
+                @Nullable String clusterId,
+                State state,
+                @Nullable String problem,
+                int replicationFactor,
+                List<Long> startOffsets,
+                List<Long> endOffsets,
+                long bytes,
+                long uploadedUntilMs) {
+            this(
+                    name,
+                    id,
+                    clusterId,
+                    state,
+                    problem,
+                    replicationFactor,
+                    startOffsets,
+                    endOffsets,
+                    bytes,
+                    uploadedUntilMs,
+                    Map.of());
+        }
+    }
 
     /**
      * How a topic is restored.
@@ -74,12 +102,27 @@ public interface RemoteAdmin {
      *
      * @param quotas by {@link QuotaType#key}
      * @param offsets the committed ones, by group
+     * @param shareOffsets the start offsets, by share group
+     * @param groupSettings by group
+     * @param levels the stored ones, by feature
      */
     record SavedCluster(
             List<Definition> topics,
             List<AclBinding> acls,
             Map<QuotaEntity, Map<String, Double>> quotas,
-            Map<String, Map<TopicPartition, Long>> offsets) {}
+            Map<String, Map<TopicPartition, Long>> offsets,
+            Map<String, Map<TopicPartition, Long>> shareOffsets,
+            Map<String, Map<String, String>> groupSettings,
+            Map<String, Integer> levels) {
+        /** With what release 0.7.0 saves. */
+        public SavedCluster(
+                List<Definition> topics,
+                List<AclBinding> acls,
+                Map<QuotaEntity, Map<String, Double>> quotas,
+                Map<String, Map<TopicPartition, Long>> offsets) {
+            this(topics, acls, quotas, offsets, Map.of(), Map.of(), Map.of());
+        }
+    }
 
     /** The topics in the bucket whose names pass a test, sorted by name. Reads the manifest of each partition. */
     CompletableFuture<List<RemoteTopic>> topics(Predicate<String> wanted);

@@ -2,6 +2,7 @@ package io.moldau.cli.remote;
 
 import io.moldau.admin.Admin;
 import io.moldau.admin.ClusterDescription;
+import io.moldau.admin.ConfigResource;
 import io.moldau.admin.Futures;
 import io.moldau.admin.NewTopic;
 import io.moldau.admin.RemoteAdmin;
@@ -11,6 +12,7 @@ import io.moldau.admin.RemoteAdmin.SavedCluster;
 import io.moldau.admin.RemoteAdmin.State;
 import io.moldau.admin.TopicDescription;
 import io.moldau.cli.common.Failure;
+import io.moldau.config.Feature;
 import io.moldau.config.QuotaEntity;
 import io.moldau.config.QuotaType;
 import io.moldau.config.RemoteConfig;
@@ -44,9 +46,8 @@ record ClusterRestore(Admin admin, ClusterDescription here, RemoteAdmin.Options 
         String source = source(chosen, inBucket, described);
         boolean isOwn = source.equals(here.id());
         List<RemoteTopic> own = TopicRestores.ofCluster(inBucket, source, here);
-        List<RemoteTopic> tiered = own.stream()
-                .filter(topic -> topic.state() == State.TIERED || topic.state() == State.UNREADABLE)
-                .toList();
+        List<RemoteTopic> tiered =
+                own.stream().filter(TopicRestores::mayHaveRecords).toList();
         if (!isOwn && !options.takeOver() && tiered.stream().anyMatch(topic -> source.equals(topic.clusterId()))) {
             throw new Failure("the topics belong to cluster " + source + ", which may be alive. If it is gone, or may"
                     + " lose them, add --take-over: it can then no longer upload or delete them");
@@ -75,7 +76,17 @@ record ClusterRestore(Admin admin, ClusterDescription here, RemoteAdmin.Options 
             // The offsets were committed in another topic of this name.
             restored.computeIfPresent(topic.name(), (name, each) -> each.id().equals(topic.id()) ? each : null);
         }
+        Map<String, Integer> levels = new HashMap<>();
+        Futures.await(admin.features().offers()).forEach(offer -> levels.put(offer.name(), offer.level()));
+        if (!isOwn) {
+            // After the topics, since a setting may name one for dead letters.
+            restoreGroupSettings(saved.groupSettings());
+            explainLevels(saved.levels(), levels);
+        }
         saved.offsets().forEach((group, offsets) -> restoreOffsets(group, capped(offsets, restored)));
+        boolean sharesOn = levels.getOrDefault(Feature.SHARE.name(), 0) > 0;
+        saved.shareOffsets()
+                .forEach((group, offsets) -> restoreShareOffsets(group, capped(offsets, restored), sharesOn, source));
         explain(source, found.isPresent(), chosen == null && isOwn ? described : List.of());
     }
 
@@ -108,9 +119,9 @@ record ClusterRestore(Admin admin, ClusterDescription here, RemoteAdmin.Options 
         if (!isDescribed) {
             results.note("The bucket has only the tiered topics of cluster " + source + ".");
         }
-        results.note("Not in the bucket: records after the last upload, records of topics that are not tiered and the"
-                + " offsets committed there, users and their passwords, delegation tokens, rules, what share groups have consumed, and the settings of"
-                + " brokers and groups.");
+        results.note(
+                "Not in the bucket: records after the last upload, records of topics that are not tiered and the"
+                        + " offsets committed there, users and their passwords, delegation tokens, rules, and the settings of brokers.");
         others.stream()
                 .filter(other -> !other.equals(source))
                 .forEach(other -> results.note("The bucket also describes cluster " + other
@@ -202,7 +213,11 @@ record ClusterRestore(Admin admin, ClusterDescription here, RemoteAdmin.Options 
             return;
         }
         try {
-            offsets.keySet().removeAll(committed(group));
+            if (mayReadOffsets()) {
+                offsets.keySet()
+                        .removeAll(
+                                Futures.await(admin.groups().committed(group)).keySet());
+            }
             apply(
                     "group",
                     group,
@@ -219,14 +234,72 @@ record ClusterRestore(Admin admin, ClusterDescription here, RemoteAdmin.Options 
         }
     }
 
+    private void restoreShareOffsets(String group, Map<TopicPartition, Long> offsets, boolean isOn, String source) {
+        String kind = "share group";
+        if (offsets.isEmpty()) {
+            return;
+        } else if (!isOn) {
+            results.refused(
+                    kind,
+                    group,
+                    "run moldau feature raise " + Feature.SHARE.name() + ", and repeat this with --cluster " + source
+                            + " before its members start");
+            return;
+        }
+        try {
+            if (mayReadOffsets()) {
+                offsets.keySet()
+                        .removeAll(Futures.await(admin.groups().shares().offsets(group))
+                                .keySet());
+            }
+            apply(
+                    kind,
+                    group,
+                    offsets.size(),
+                    "start offset",
+                    () -> Futures.await(admin.groups().shares().alterOffsets(group, offsets)));
+        } catch (ApiException e) {
+            results.refused(kind, group, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void restoreGroupSettings(Map<String, Map<String, String>> saved) {
+        String kind = "group settings";
+        List<ConfigResource> present =
+                saved.isEmpty() ? List.of() : Futures.await(admin.configs().list(ConfigResource.Type.GROUP));
+        saved.forEach((id, settings) -> {
+            ConfigResource group = ConfigResource.group(id);
+            try {
+                apply(
+                        kind,
+                        id,
+                        present.contains(group) ? 0 : settings.size(),
+                        "setting",
+                        () -> Futures.await(admin.configs().alter(group, settings, Set.of())));
+            } catch (ApiException e) {
+                results.refused(kind, id, String.valueOf(e.getMessage()));
+            }
+        });
+    }
+
+    /** A level affects this cluster's way back to Kafka, so only its operator raises one. */
+    private void explainLevels(Map<String, Integer> saved, Map<String, Integer> inForce) {
+        saved.forEach((feature, level) -> {
+            if (level > inForce.getOrDefault(feature, 0)) {
+                results.note(
+                        "The former cluster had a higher feature level, which its clients may need: moldau feature raise "
+                                + feature + " " + level);
+            }
+        });
+    }
+
     /** A dry run must neither create the topic of the offsets, nor wait for its leaders. */
-    private Set<TopicPartition> committed(String group) {
-        boolean isServed = here.topics().stream()
-                .anyMatch(topic -> topic.name().equals("__consumer_offsets")
-                        && topic.partitions().stream().noneMatch(TopicDescription.PartitionDescription::isOffline));
-        return isServed || !options.dryRun()
-                ? Futures.await(admin.groups().committed(group)).keySet()
-                : Set.of();
+    private boolean mayReadOffsets() {
+        return !options.dryRun()
+                || here.topics().stream()
+                        .anyMatch(topic -> topic.name().equals("__consumer_offsets")
+                                && topic.partitions().stream()
+                                        .noneMatch(TopicDescription.PartitionDescription::isOffline));
     }
 
     private void apply(String kind, @Nullable String name, int missing, String noun, Runnable change) {

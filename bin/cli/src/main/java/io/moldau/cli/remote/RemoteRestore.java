@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         description = {
             "Creates topics of the brokers' bucket in this cluster, with their records up to the last upload.",
-            "With --all also a cluster's other topics without their records, its ACLs, quotas and committed offsets.",
+            "With --all also a cluster's other topics without their records, its ACLs, quotas, and the offsets and settings of its groups.",
             "If this cluster has the topics, but no disk has their records, it gives their partitions leaders again.",
             "It replaces nothing that this cluster has, and can be repeated after an interruption.",
             "Exit code: 0 everything is there, 1 something was refused."
@@ -90,6 +90,12 @@ public final class RemoteRestore extends AdminCommand {
         Results results = new Results(dryRun);
         ClusterDescription here = Futures.await(admin.cluster());
         List<RemoteTopic> found = Futures.await(admin.remote().topics(name -> all || names.contains(name)));
+        for (String id : ids) {
+            if (ofCluster(found, here).stream()
+                    .noneMatch(topic -> topic.id().toString().equals(id))) {
+                throw new Failure("--topic-id " + id + ": none of these topics has that id; see moldau remote list");
+            }
+        }
         TopicRestores topics = new TopicRestores(admin, here, options, ids, results);
         try {
             if (all) {

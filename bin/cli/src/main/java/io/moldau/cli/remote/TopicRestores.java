@@ -34,6 +34,11 @@ record TopicRestores(
                 .toList();
     }
 
+    /** The records of a topic whose tiering is off stay in the bucket until every replica has them. */
+    static boolean mayHaveRecords(RemoteTopic topic) {
+        return topic.state() == State.OFF ? RemoteList.offsets(topic) > 0 : topic.state() != State.DELETED;
+    }
+
     /** The topic that the cluster has afterwards; empty after a refusal. */
     Optional<RemoteTopic> restore(String name, List<RemoteTopic> inBucket) {
         List<RemoteTopic> choice = choose(
@@ -52,7 +57,7 @@ record TopicRestores(
         try {
             RemoteAdmin.Restored restored = Futures.await(admin.remote().restore(name, topic.id(), options));
             if (restored.wasPresent()) {
-                results.present(KIND, name);
+                reportPresent(topic, inBucket);
                 here.topics().stream()
                         .filter(present -> present.name().equals(name))
                         .forEach(new LostPartitions(admin, options.dryRun(), results)::appointLeaders);
@@ -66,6 +71,27 @@ record TopicRestores(
                     && !options.takeOver()
                     && !Objects.equals(here.id(), topic.clusterId());
             return refuse(name, e.getMessage() + (lacksFlag ? ": add --take-over" : ""));
+        }
+    }
+
+    /** The topic that has the name now may be a new one, and the operator may want its predecessor. */
+    private void reportPresent(RemoteTopic topic, List<RemoteTopic> inBucket) {
+        List<RemoteTopic> others = inBucket.stream()
+                .filter(other ->
+                        other.name().equals(topic.name()) && !other.id().equals(topic.id()))
+                .filter(TopicRestores::mayHaveRecords)
+                .toList();
+        if (others.isEmpty() || ids.contains(topic.id().toString())) {
+            results.present(KIND, topic.name());
+            return;
+        }
+        for (RemoteTopic other : others) {
+            results.refused(
+                    KIND,
+                    topic.name(),
+                    ("this cluster has another topic of this name than the bucket's with %s. Copy its records elsewhere, delete it,"
+                                    + " and add --topic-id %s; or keep it with --topic-id %s")
+                            .formatted(Results.count(RemoteList.offsets(other), "offset"), other.id(), topic.id()));
         }
     }
 

@@ -13,9 +13,12 @@ import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DescribeRemoteClusterRequest;
 import io.moldau.protocol.message.DescribeRemoteClusterResponse;
 import io.moldau.protocol.message.DescribeRemoteClusterResponse.SavedAcl;
+import io.moldau.protocol.message.DescribeRemoteClusterResponse.SavedGroupSetting;
+import io.moldau.protocol.message.DescribeRemoteClusterResponse.SavedLevel;
 import io.moldau.protocol.message.DescribeRemoteClusterResponse.SavedOffset;
 import io.moldau.protocol.message.DescribeRemoteClusterResponse.SavedQuota;
 import io.moldau.protocol.message.DescribeRemoteClusterResponse.SavedSetting;
+import io.moldau.protocol.message.DescribeRemoteClusterResponse.SavedShareOffset;
 import io.moldau.protocol.message.DescribeRemoteClusterResponse.SavedTopic;
 import io.moldau.protocol.wire.Uuid;
 import java.util.List;
@@ -73,6 +76,16 @@ public record DescribeRemoteClusterHandler(@Nullable RemoteTopics topics)
                                 quota.entity().get(QuotaEntity.IP),
                                 quota.key(),
                                 quota.value()))
+                        .toList())
+                .shareOffsets(file.shareOffsets().stream()
+                        .map(each -> new SavedShareOffset(each.group(), each.topic(), each.partition(), each.offset()))
+                        .toList())
+                .groupSettings(file.groups().entrySet().stream()
+                        .flatMap(group -> group.getValue().entrySet().stream()
+                                .map(each -> new SavedGroupSetting(group.getKey(), each.getKey(), each.getValue())))
+                        .toList())
+                .levels(file.levels().entrySet().stream()
+                        .map(each -> new SavedLevel(each.getKey(), each.getValue()))
                         .toList())
                 .offsets(file.offsets().stream()
                         .map(each -> new SavedOffset(each.group(), each.topic(), each.partition(), each.offset()))

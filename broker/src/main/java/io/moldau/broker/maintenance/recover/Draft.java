@@ -24,8 +24,12 @@ final class Draft {
     /** The paths of the nodes with settings that the brokers remember. */
     final Set<String> witnessed = new TreeSet<>();
 
+    /** The topics that a disk knows as tiered. */
+    final Set<String> tiered = new TreeSet<>();
+
     Draft(NavigableMap<String, StoredNode> nodes, List<BrokerInventory> inventories) {
         inventories.forEach(inventory -> witnessed.addAll(inventory.settings()));
+        inventories.forEach(inventory -> tiered.addAll(inventory.tiered()));
         this.nodes = nodes;
     }
 

@@ -5,6 +5,7 @@ import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.MetaProperties;
 import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
 import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
+import io.moldau.broker.log.checkpoint.TierFile;
 import io.moldau.broker.log.checkpoint.WitnessFile;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.DiskFile;
@@ -15,6 +16,7 @@ import io.moldau.broker.log.segment.CorruptSegmentException;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.controller.store.raft.QuorumImage;
 import io.moldau.protocol.message.BrokerInventory;
+import io.moldau.protocol.message.BrokerInventory.InventoryLevel;
 import io.moldau.protocol.message.BrokerInventory.InventoryLog;
 import io.moldau.protocol.message.BrokerInventory.InventoryQuorumLog;
 import io.moldau.protocol.record.InvalidBatchException;
@@ -39,6 +41,8 @@ public final class Inventories {
 
     private final List<InventoryLog> logs = new ArrayList<>();
     private final SortedSet<String> settings = new TreeSet<>();
+    private final SortedSet<String> tiered = new TreeSet<>();
+    private final List<InventoryLevel> levels = new ArrayList<>();
     private int brokerId;
     private @Nullable String clusterId;
     private long witness = -1;
@@ -74,7 +78,9 @@ public final class Inventories {
                 List.copyOf(found.settings),
                 found.highestProducerId,
                 found.logs,
-                null);
+                null,
+                found.levels,
+                List.copyOf(found.tiered));
     }
 
     /** An inventory with the tree in its broker's log of the quorum, which has the cluster's secrets. */
@@ -88,7 +94,9 @@ public final class Inventories {
                 inventory.settings(),
                 inventory.highestProducerId(),
                 inventory.logs(),
-                new InventoryQuorumLog(image.foundedMs(), image.term(), image.lastIndex(), image.czxid(), backup));
+                new InventoryQuorumLog(image.foundedMs(), image.term(), image.lastIndex(), image.czxid(), backup),
+                inventory.levels(),
+                inventory.tiered());
     }
 
     /** The log of the quorum in an inventory, without its voters; empty if the broker has none. */
@@ -130,7 +138,12 @@ public final class Inventories {
         try {
             WitnessFile file = WitnessFile.read(disk);
             if (file != null) {
-                witness = Math.max(witness, file.count());
+                if (file.count() > witness) {
+                    witness = file.count();
+                    levels.clear();
+                    file.levels().forEach((feature, level) -> levels.add(new InventoryLevel(feature, level)));
+                }
+                tiered.addAll(file.tiered());
                 settings.addAll(file.settings());
             }
         } catch (MalformedFileException damaged) {
@@ -146,6 +159,9 @@ public final class Inventories {
                 continue;
             }
             String topic = log.partition().topic();
+            if (!log.isStray() && disk.exists(directory + "/" + TierFile.NAME)) {
+                tiered.add(topic);
+            }
             String idFile = directory + "/" + PartitionMetadataFile.NAME;
             highestProducerId =
                     Math.max(highestProducerId, StoredProducers.highestId(disk, directory, log.endOffset()));

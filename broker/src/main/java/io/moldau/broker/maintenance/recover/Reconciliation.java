@@ -93,7 +93,9 @@ public record Reconciliation(
         draft.put(StorePaths.CLUSTER_ID, ClusterIdNode.encode(clusterId));
         dropRequests(draft);
         List<Plan.Topic> topics = topics(draft, present, controllerEpoch(draft, present));
+        Map<String, Integer> levels = RecoveredLevels.newerThan(draft, inventories);
         witnesses(draft, present);
+        RecoveredLevels.store(draft, levels);
         brokerSequence(draft, present);
         ClosedAcls.close(draft, config.authorizer(), isFromDisks, topics);
         producerIds(draft, present);

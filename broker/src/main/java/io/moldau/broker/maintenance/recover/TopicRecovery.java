@@ -4,6 +4,7 @@ import io.moldau.broker.coordinator.group.common.GroupIds;
 import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.config.TopicConfig;
 import io.moldau.config.TopicCreationConfig;
+import io.moldau.config.TopicTiering;
 import io.moldau.controller.cluster.Assignment;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.cluster.LeaderAndIsr;
@@ -314,6 +315,12 @@ final class TopicRecovery {
             settings.put(TopicConfig.UNCONFIRMED, "true");
             if (found.isEmpty() && draft.witnessed.contains(StorePaths.config(entity))) {
                 note("it had settings of its own, which are lost.");
+            }
+            if (draft.tiered.contains(name)
+                    && !settings.getOrDefault("cleanup.policy", "").contains("compact")
+                    && settings.putIfAbsent(TopicTiering.ENABLE, "true") == null) {
+                note("it was tiered, so it gets " + TopicTiering.ENABLE
+                        + "=true. moldau recover confirm takes its other settings from the bucket.");
             }
             if (!settings.containsKey("cleanup.policy")
                     && inUse.stream().anyMatch(copy -> copy.log().compacted())) {

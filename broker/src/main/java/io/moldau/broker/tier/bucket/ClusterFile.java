@@ -10,9 +10,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param version of the format
  * @param topics all but the internal ones
+ * @param shareOffsets the start offsets of share groups
+ * @param groups the settings of groups, by their ids
+ * @param levels the stored levels of features, by their names
  */
 public record ClusterFile(
-        int version, List<TopicFile> topics, List<Acl> acls, List<Quota> quotas, List<Offset> offsets) {
+        int version,
+        List<TopicFile> topics,
+        List<Acl> acls,
+        List<Quota> quotas,
+        List<Offset> offsets,
+        @Added("[]") List<Offset> shareOffsets,
+        @Added("{}") Map<String, Map<String, String>> groups,
+        @Added("{}") Map<String, Integer> levels) {
     public static final int VERSION = 1;
 
     /** Below it each cluster has its file. */
@@ -39,6 +49,11 @@ public record ClusterFile(
 
     /** The offset that a group has committed in a partition, and when. */
     public record Offset(String group, String topic, int partition, long offset, long committedMs) {}
+
+    /** With the fields of release 0.7.0. */
+    public ClusterFile(int version, List<TopicFile> topics, List<Acl> acls, List<Quota> quotas, List<Offset> offsets) {
+        this(version, topics, acls, quotas, offsets, List.of(), Map.of(), Map.of());
+    }
 
     public static String keyOf(String clusterId) {
         return DIRECTORY + clusterId + SUFFIX;

@@ -1,6 +1,8 @@
 package io.moldau.broker.tier.bucket;
 
+import io.moldau.config.TopicConfig;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,19 @@ public record TopicFile(
                 .thenApply(found -> found == null
                         ? null
                         : new Stored(BucketJson.read(key, found.bytes(), TopicFile.class, VERSION), found.version()));
+    }
+
+    /**
+     * What replaces an earlier description of this topic. Unconfirmed settings may be all that a recovery has left, so the
+     * earlier ones stay, as unconfirmed.
+     */
+    public TopicFile after(@Nullable TopicFile earlier) {
+        if (earlier == null || !Boolean.parseBoolean(settings.get(TopicConfig.UNCONFIRMED))) {
+            return this;
+        }
+        SortedMap<String, String> kept = new TreeMap<>(earlier.settings);
+        kept.put(TopicConfig.UNCONFIRMED, "true");
+        return new TopicFile(version, name, id, clusterId, partitions, replicationFactor, kept, earlier.inherited);
     }
 
     /** The same topic in another cluster. */

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,16 +35,21 @@ import org.jspecify.annotations.Nullable;
  * Collects what a {@link ClusterFile} says. Remembers nothing; on the controller loop.
  *
  * @param acls those that the broker itself keeps; a plug-in has its own store
+ * @param groups the settings of groups
+ * @param levels the stored levels of features
  */
 public record ClusterState(
         TopicFiles topics,
         Supplier<List<AclBinding>> acls,
+        Supplier<Map<String, Map<String, String>>> groups,
+        Supplier<Map<String, Integer>> levels,
         MetadataStore store,
         Catalog catalog,
         Gatherer gatherer,
         Clock clock) {
 
     private static final String OFFSETS = "offsets";
+    private static final String SHARE_OFFSETS = "share_offsets";
     private static final int TIMEOUT_MS = 10_000;
 
     /**
@@ -60,12 +66,28 @@ public record ClusterState(
     /** The current state, which follows {@code before} in the bucket. */
     CompletableFuture<ClusterFile> collect(ClusterFile before) {
         return quotas().thenCombine(committed(), (quotas, committed) -> {
-            List<TopicFile> all = topics.describe(topic -> !InternalTopics.contains(topic.name()));
+            Map<String, TopicFile> earlier = new HashMap<>();
+            before.topics().forEach(topic -> earlier.put(topic.id(), topic));
+            List<TopicFile> all = topics.describe(topic -> !InternalTopics.contains(topic.name())).stream()
+                    .map(topic -> topic.after(earlier.get(topic.id())))
+                    .toList();
+            Set<String> same = all.stream()
+                    .filter(topic -> earlier.containsKey(topic.id()))
+                    .map(TopicFile::name)
+                    .collect(Collectors.toSet());
             List<ClusterFile.Acl> entries = acls.get().stream()
                     .sorted(Comparator.comparing(AclBinding::toString))
                     .map(ClusterState::acl)
                     .toList();
-            return new ClusterFile(ClusterFile.VERSION, all, entries, quotas, offsets(before, all, committed));
+            return new ClusterFile(
+                    ClusterFile.VERSION,
+                    all,
+                    entries,
+                    quotas,
+                    offsets(before.offsets(), same, committed.rows(OFFSETS)),
+                    offsets(before.shareOffsets(), same, committed.rows(SHARE_OFFSETS)),
+                    groups.get(),
+                    levels.get());
         });
     }
 
@@ -80,37 +102,41 @@ public record ClusterState(
                 acl.entry().permission().code());
     }
 
-    private List<ClusterFile.Offset> offsets(
-            ClusterFile before, List<TopicFile> now, List<ClusterFile.Offset> reported) {
-        Set<String> ids = now.stream().map(TopicFile::id).collect(Collectors.toSet());
-        Set<String> same = before.topics().stream()
-                .filter(topic -> ids.contains(topic.id()))
-                .map(TopicFile::name)
-                .collect(Collectors.toSet());
+    /** @param same the topics that have had their ids before */
+    private List<ClusterFile.Offset> offsets(List<ClusterFile.Offset> before, Set<String> same, List<Row> reported) {
         long oldestMs = clock.wallMs() - KEEP_MS;
         Map<Place, ClusterFile.Offset> offsets = new TreeMap<>(Place.ORDER);
         Stream.concat(
-                        before.offsets().stream()
-                                .filter(each -> same.contains(each.topic()) && each.committedMs() > oldestMs),
-                        reported.stream())
+                        before.stream().filter(each -> same.contains(each.topic()) && each.committedMs() > oldestMs),
+                        reported.stream().map(ClusterState::offset).filter(each -> each.offset() >= 0))
                 .forEach(each -> offsets.put(new Place(each.group(), each.topic(), each.partition()), each));
         return List.copyOf(offsets.values());
     }
 
-    private CompletableFuture<List<ClusterFile.Offset>> committed() {
-        Relation relation = Objects.requireNonNull(catalog.sources().get(OFFSETS))
-                .relation()
-                .select(List.of("group_id", "topic", "partition", "committed_offset", "committed_at"));
+    private CompletableFuture<Gathered> committed() {
         CompletableFuture<Gathered> gathered = new CompletableFuture<>();
-        gatherer.gather(List.of(relation), TIMEOUT_MS, gathered::complete);
-        return gathered.thenApply(all -> all.rows(OFFSETS).stream()
-                .map(row -> new ClusterFile.Offset(
-                        String.valueOf(row.get(0)),
-                        String.valueOf(row.get(1)),
-                        (int) number(row, 2),
-                        number(row, 3),
-                        number(row, 4)))
-                .toList());
+        gatherer.gather(
+                List.of(
+                        relation(OFFSETS, "committed_offset", "committed_at"),
+                        relation(SHARE_OFFSETS, "start_offset", "stored_at")),
+                TIMEOUT_MS,
+                gathered::complete);
+        return gathered;
+    }
+
+    private Relation relation(String name, String offset, String time) {
+        return Objects.requireNonNull(catalog.sources().get(name))
+                .relation()
+                .select(List.of("group_id", "topic", "partition", offset, time));
+    }
+
+    private static ClusterFile.Offset offset(Row row) {
+        return new ClusterFile.Offset(
+                String.valueOf(row.get(0)),
+                String.valueOf(row.get(1)),
+                (int) number(row, 2),
+                number(row, 3),
+                number(row, 4));
     }
 
     private static long number(Row row, int column) {

@@ -10,6 +10,7 @@ import io.moldau.config.TopicTiering;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.message.DescribeRemoteTopicsResponse.RemoteTopicSetting;
 import io.moldau.protocol.message.DescribeRemoteTopicsResponse.RemoteTopicState;
 import io.moldau.protocol.wire.Uuid;
 import java.io.IOException;
@@ -105,6 +106,9 @@ public record RemoteTopics(Bucket bucket) {
                             TopicFile file = stored.file();
                             state.clusterId(file.clusterId())
                                     .replicationFactor(file.replicationFactor())
+                                    .settings(TopicRestore.settingsOf(file).entrySet().stream()
+                                            .map(each -> new RemoteTopicSetting(each.getKey(), each.getValue()))
+                                            .toList())
                                     .state(isTiered(file.settings()) ? "tiered" : "off");
                             return Steps.each(partitionsOf(topic, id, partitions(file, names)), RemoteTopics::manifest)
                                     .thenApply(manifests -> withRecords(state, manifests));

@@ -119,14 +119,15 @@ public record TopicFiles(String clusterId, Supplier<MetadataImage> image, Functi
             if (wanted == null
                     || (stored == null ? !mayCreate : !stored.file().clusterId().equals(clusterId))) {
                 return CompletableFuture.completedFuture(false);
-            } else if (stored != null && stored.file().equals(wanted)) {
+            } else if (stored != null && stored.file().equals(wanted.after(stored.file()))) {
                 return CompletableFuture.completedFuture(true);
             } else if (refusals == MAX_REFUSALS) {
                 return CompletableFuture.failedFuture(new IOException(
                         "the store keeps refusing a conditional write of " + directory + TopicFile.NAME));
             }
+            byte[] next = BucketJson.write(wanted.after(stored == null ? null : stored.file()));
             String expected = stored == null ? ObjectStore.ABSENT : stored.version();
-            return bucket.call(store -> store.putIf(directory + TopicFile.NAME, BucketJson.write(wanted), expected))
+            return bucket.call(store -> store.putIf(directory + TopicFile.NAME, next, expected))
                     .thenCompose(version -> version != null && wanted.equals(describe(id))
                             ? CompletableFuture.completedFuture(true)
                             : write(bucket, id, mayCreate, version == null ? refusals + 1 : 0));

@@ -159,9 +159,15 @@ public final class TopicRestore {
         return kept;
     }
 
-    private Map<String, String> settings(TopicFile file, RestoreTopicRequest order) {
+    /** Those that a restored topic gets, in a new map. */
+    static Map<String, String> settingsOf(TopicFile file) {
         Map<String, String> settings = new TreeMap<>(file.inherited());
         settings.putAll(portable(file.settings()));
+        return settings;
+    }
+
+    private Map<String, String> settings(TopicFile file, RestoreTopicRequest order) {
+        Map<String, String> settings = settingsOf(file);
         order.settings().forEach(setting -> settings.put(setting.name(), setting.value()));
         if (!RemoteTopics.isTiered(settings)) {
             throw refusal("its tiering is turned off, so the bucket may lack its records; " + TopicTiering.ENABLE

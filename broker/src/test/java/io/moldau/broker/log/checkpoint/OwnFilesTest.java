@@ -9,6 +9,7 @@ import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.disk.SimDisk;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Stored samples of the first version of each format: every later release must read them. */
@@ -86,5 +87,15 @@ class OwnFilesTest {
         WholeFile.replaceText(disk, WitnessFile.NAME, "version=2\ncount=1\n");
 
         assertThatThrownBy(() -> WitnessFile.read(disk)).hasMessageContaining("unknown version");
+    }
+
+    @Test
+    void theWitnessWithLevelsAndTieredTopics() throws Exception {
+        var file = new WitnessFile(42, List.of(), Map.of("share.version", 1), List.of("orders"));
+        file.write(disk);
+
+        assertThat(WholeFile.readText(disk, WitnessFile.NAME))
+                .isEqualTo("version=1\ncount=42\nlevel.share.version=1\ntiered.0=orders\n");
+        assertThat(WitnessFile.read(disk)).isEqualTo(file);
     }
 }

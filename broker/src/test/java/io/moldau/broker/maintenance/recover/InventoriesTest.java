@@ -10,6 +10,7 @@ import io.moldau.broker.log.KeyedBatches;
 import io.moldau.broker.log.checkpoint.MetaProperties;
 import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
 import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
+import io.moldau.broker.log.checkpoint.TierFile;
 import io.moldau.broker.log.checkpoint.WitnessFile;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.protocol.message.BrokerInventory;
@@ -87,5 +88,14 @@ class InventoriesTest {
         assertThatThrownBy(() -> Inventories.take(List.of(disk), 2, 0)).hasMessageContaining("belongs to broker 1");
         assertThatThrownBy(() -> Inventories.take(List.of(disk, second), 1, 0))
                 .hasMessageContaining("more belongs to cluster theirs");
+    }
+
+    @Test
+    void aLogThatContinuesInTheBucketIsTieredWithoutAWitness() throws IOException {
+        log("orders-0", Batches.of(2, 0));
+        log("plain-0", Batches.of(2, 0));
+        new TierFile(0, 1).write(disk, "orders-0");
+
+        assertThat(Inventories.take(List.of(disk), 1, 0).tiered()).containsExactly("orders");
     }
 }

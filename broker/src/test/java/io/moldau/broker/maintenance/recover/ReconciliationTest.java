@@ -64,7 +64,9 @@ class ReconciliationTest {
                 List.of(),
                 highestProducerId,
                 logs,
-                null)));
+                null,
+                List.of(),
+                List.of())));
         return new Reconciliation(BrokerConfig.of(settings), inventories, chosen, nowMs);
     }
 
@@ -361,7 +363,8 @@ class ReconciliationTest {
         NavigableMap<String, StoredNode> foreign = new TreeMap<>();
         put(foreign, StorePaths.CLUSTER_ID, ClusterIdNode.encode("theirs"));
         BrokerInventory ours = reconciliation().inventories().get(0);
-        BrokerInventory theirs = new BrokerInventory(2, "theirs", 0, -1, List.of(), -1, List.of(), null);
+        BrokerInventory theirs =
+                new BrokerInventory(2, "theirs", 0, -1, List.of(), -1, List.of(), null, List.of(), List.of());
         BrokerConfig config = BrokerConfig.of(settings);
 
         assertThatThrownBy(() -> reconciliation().recover(foreign)).hasMessageContaining("holds cluster theirs");
@@ -378,7 +381,8 @@ class ReconciliationTest {
         log(1, "orders", 0, 0, 5);
         log(1, "plain", 0, 0, 5);
         List<String> seen = List.of("/config/topics/orders", "/config/topics/gone", "/config/brokers/<default>");
-        var inventory = new BrokerInventory(1, CLUSTER, 0, 5, seen, -1, Objects.requireNonNull(disks.get(1)), null);
+        var inventory = new BrokerInventory(
+                1, CLUSTER, 0, 5, seen, -1, Objects.requireNonNull(disks.get(1)), null, List.of(), List.of());
 
         Plan plan = new Reconciliation(BrokerConfig.of(settings), List.of(inventory), chosen, 0).recover(store);
 

@@ -9,6 +9,7 @@ import io.moldau.controller.store.StoreTree;
 import io.moldau.controller.store.StoredNode;
 import io.moldau.controller.store.raft.QuorumImage;
 import io.moldau.protocol.message.BrokerInventory;
+import io.moldau.protocol.message.BrokerInventory.InventoryLevel;
 import io.moldau.protocol.message.BrokerInventory.InventoryLog;
 import io.moldau.protocol.message.MetadataBackup;
 import io.moldau.protocol.wire.Uuid;
@@ -98,5 +99,17 @@ class RecoveryFileTest {
         Map<String, StoredNode> tree = Map.of(StorePaths.MIGRATION, empty, StorePaths.MIGRATION + "/czxid", empty);
 
         assertThat(RecoveryFile.treeOf(RecoveryFile.backupOf(tree, 0))).isEmpty();
+    }
+
+    @Test
+    void aStoredInventoryHasLevelsAndTieredTopics() {
+        byte[] sample = Base64.getDecoder()
+                .decode("TW9sZGF1IGludmVudG9yeQoAAAAAAAEFb3VycwAAAAAAAAAAAAAAAAAAAAkBAAAA"
+                        + "AAAAAAcB/wIAFAIOc2hhcmUudmVyc2lvbgAAAAEAAQgCB29yZGVycxkRwwE=");
+        BrokerInventory inventory = RecoveryFile.INVENTORY.decode("sample", sample);
+
+        assertThat(inventory.levels()).containsExactly(new InventoryLevel("share.version", 1));
+        assertThat(inventory.tiered()).containsExactly("orders");
+        assertThat(RecoveryFile.INVENTORY.encode(inventory)).isEqualTo(sample);
     }
 }

@@ -3,12 +3,13 @@ package io.moldau.broker.tier.bucket;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.controller.store.RemoteWriterNode;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Samples of what release 0.7.0 stores. Never change one. */
+/** Samples of what releases store. Never change one. */
 class DescriptionFormatsTest {
     private static final String TOPIC = """
             {"version":1,"name":"orders","id":"WHEP_h80MXjLnF0PssS9Fg","clusterId":"yJsKm9pkorz56fLsbTQOMg",\
@@ -47,5 +48,46 @@ class DescriptionFormatsTest {
                                 (byte) 2, "orders", (byte) 3, "User:alice", "*", (byte) 3, (byte) 3)),
                         List.of(new ClusterFile.Quota(Map.of("user", "alice"), "producer_byte_rate", 1024)),
                         List.of(new ClusterFile.Offset("billing", "orders", 1, 7, 1_700_000_000_000L))));
+    }
+
+    @Test
+    void aClustersFileHasShareGroupsAndLevels() {
+        assertStoredAs(
+                new ClusterFile(
+                        1,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of(new ClusterFile.Offset("queue", "orders", 1, 7, 9)),
+                        Map.of("queue", Map.of("share.isolation.level", "read_committed")),
+                        Map.of("share.version", 1)),
+                """
+                {"version":1,"topics":[],"acls":[],"quotas":[],"offsets":[],\
+                "shareOffsets":[{"group":"queue","topic":"orders","partition":1,"offset":7,"committedMs":9}],\
+                "groups":{"queue":{"share.isolation.level":"read_committed"}},\
+                "levels":{"share.version":1},"checksum":"ee1d299f"}""");
+    }
+
+    @Test
+    void theWritersTokenInTheBucket() {
+        assertStoredAs(new WriterFile(1, 7, "00c0ffee00c0ffee", "broker 1", "broker 2", 2, true, 3), """
+                {"version":1,"sequence":7,"token":"00c0ffee00c0ffee","holder":"broker 1","rival":"broker 2",\
+                "era":2,"disksWin":true,"takeOvers":3,"checksum":"27a4e49a"}""");
+    }
+
+    @Test
+    void theWritersTokensInTheMetadataStore() {
+        byte[] sample = "{\"version\":1,\"era\":2,\"sequence\":7,\"tokens\":[\"00c0ffee00c0ffee\"]}".getBytes(UTF_8);
+        var node = new RemoteWriterNode(2, 7, List.of("00c0ffee00c0ffee"));
+
+        assertThat(RemoteWriterNode.decode(sample)).isEqualTo(node);
+        assertThat(node.encode()).isEqualTo(sample);
+    }
+
+    private static void assertStoredAs(Record value, String sample) {
+        Record read = BucketJson.read("sample", sample.getBytes(UTF_8), value.getClass(), 1);
+        assertThat(read).isEqualTo(value);
+        assertThat(new String(BucketJson.write(value), UTF_8)).isEqualTo(sample);
     }
 }
