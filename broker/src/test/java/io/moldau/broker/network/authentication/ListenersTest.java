@@ -375,6 +375,33 @@ class ListenersTest {
                 .hasMessageNotContaining("issuer");
     }
 
+    /** Brokers do not use this listener, so no trial of a handshake refuses the certificate. */
+    @ParameterizedTest
+    @ValueSource(strings = {"2000-01-01T00:00:00Z", "2200-01-01T00:00:00Z"})
+    void aReloadTakesNoCertificateOutsideOfItsTime(Instant from) throws IOException {
+        properties.putAll(write(AUTHORITY.issue(new CertificateBuilder().subject("CN=broker")), "PEM"));
+        var settings = under(stored).settings();
+        var certificates = new ListenerCertificates(
+                new Endpoint("SSL", SecurityProtocol.SSL, "", 0),
+                false,
+                settings,
+                SystemSecurity.INSTANCE,
+                SystemClock.INSTANCE);
+        var present = certificates.get();
+
+        write(
+                AUTHORITY.issue(new CertificateBuilder()
+                        .subject("CN=broker")
+                        .notBefore(from)
+                        .notAfter(from.plusSeconds(1))),
+                "PEM");
+        certificates.reload(settings);
+
+        assertThat(certificates.get()).isSameAs(present);
+        assertThatThrownBy(() -> certificates.verified(settings))
+                .hasMessageContaining("has expired, or is not valid yet");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             listener.name.out.ssl.client.auth     | required                 | [OUT://:1]
