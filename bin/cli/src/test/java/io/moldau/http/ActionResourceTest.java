@@ -258,6 +258,8 @@ class ActionResourceTest {
             produce | {'topic': 't', 'value': '', 'headers': [{'name': 'a'}]} | no argument headers[0].name
             reset-group | {'group': 'g', 'to': 'soon'} | to is invalid
             reset-group | {'group': 'g', 'to': 'end', 'partitions': [0]} | partitions needs the argument topic
+            reset-group | {'group': 'g', 'to': 'end', 'previewed': [{'topic': 't', 'partition': 0, 'offset': -1}]} | previewed[0].offset must be a whole number
+            elect-leaders | {'previewed': []} | previewed must name a partition
             elect-leaders | {'unclean': 'false'} | unclean must be true or false
             elect-leaders | {'topic': ''} | topic must not be empty
             drain-broker | {'broker': 2, 'throttle': 0} | throttle must be bytes per second
@@ -352,6 +354,54 @@ class ActionResourceTest {
 
         assertThatThrownBy(() -> cluster.post("drain-broker", "{'broker': 3}"))
                 .hasMessageContaining("topics that you may not describe");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            retention.ms=-1 | 'set': {'retention.ms': 7} | is 7 milliseconds
+            retention.ms=-1 | 'set': {'retention.ms': '3d'} | older than 3d.
+            retention.ms=86400000 | 'set': {'retention.ms': '90m'} | older than 1h30m.
+            retention.ms=-1 | 'delete': ['retention.ms'] | older than the brokers' default
+            retention.bytes=-1 | 'set': {'retention.bytes': '1K'} | larger than 1024 bytes
+            cleanup.policy=compact | 'set': {'cleanup.policy': 'delete'} | older than 7d. The last record of a key
+            cleanup.policy=compact | 'set': {'cleanup.policy': 'compact,delete'} | The last record of a key
+            cleanup.policy=compact | 'delete': ['cleanup.policy'] | The last record of a key
+            cleanup.policy=delete | 'set': {'cleanup.policy': 'compact'} | all but the last record of each key
+            remote.storage.enable=true | 'set': {'remote.storage.enable': false, 'remote.log.delete.on.disable': true} | only the bucket has
+            flush.ms=1 | 'set': {'unclean.leader.election.enable': true} | loses the records
+            retention.ms=86400000 | 'set': {'retention.ms': '2d'} | []
+            retention.ms=86400000 | 'set': {'retention.ms': -1} | []
+            cleanup.policy=compact | 'set': {'retention.ms': '1h'} | []
+            remote.storage.enable=true | 'set': {'remote.storage.enable': false} | []
+            flush.ms=1 | 'delete': ['retention.ms'] | []
+            """)
+    void aPreviewWarnsOfSettingsThatDeleteRecords(String present, String change, String note) throws IOException {
+        String[] setting = present.split("=", 2);
+        cluster.admin.override("t", setting[0], setting[1]);
+
+        assertThat(cluster.post("configure-topic/preview", "{'topic': 't', " + change + "}")
+                        .get("notes"))
+                .asString()
+                .contains(note);
+    }
+
+    @Test
+    void aConfirmedResetCommitsTheOffsetsOfItsPreview() throws IOException {
+        // Since that preview a record has arrived, and the topic has grown.
+        var previewed = Map.of("topic", "t", "partition", 0, "offset", Long.toString(LARGE + 2));
+
+        cluster.post(
+                "reset-group", Map.of("group", HOSTILE, "to", "end", "topic", "t", "previewed", List.of(previewed)));
+
+        assertThat(cluster.admin.groups.offsets(HOSTILE)).isEqualTo(Map.of(new TopicPartition("t", 0), LARGE + 2));
+    }
+
+    @Test
+    void aConfirmedElectionLeavesOtherPartitionsAlone() throws IOException {
+        Map<?, ?> done = cluster.post("elect-leaders", "{'previewed': [{'topic': 't', 'partition': 1}]}");
+
+        assertThat(Json.text(done.get("changes"))).doesNotContain("\"partition\":0");
+        assertThat(done.get("command")).asString().contains("t:1");
     }
 
     private static void awaitLastingActions() throws InterruptedException {

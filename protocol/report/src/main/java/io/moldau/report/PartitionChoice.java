@@ -4,8 +4,12 @@ import io.moldau.admin.Admin;
 import io.moldau.admin.TopicDescription;
 import io.moldau.admin.TopicDescription.PartitionDescription;
 import io.moldau.protocol.api.TopicPartition;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -34,6 +38,16 @@ public record PartitionChoice(String topic, List<Integer> numbers) {
         return new PartitionChoice(
                 text.substring(0, colon),
                 Arrays.stream(numbers.split(",", -1)).map(Integer::valueOf).toList());
+    }
+
+    /** The {@link #text}s that choose exactly these partitions, one for each topic. */
+    public static List<String> texts(Collection<TopicPartition> partitions) {
+        Map<String, List<Integer>> byTopic = new TreeMap<>();
+        partitions.forEach(each ->
+                byTopic.computeIfAbsent(each.topic(), any -> new ArrayList<>()).add(each.partition()));
+        return byTopic.entrySet().stream()
+                .map(each -> new PartitionChoice(each.getKey(), each.getValue()).text())
+                .toList();
     }
 
     /** The choice as {@link #parse} reads it. */

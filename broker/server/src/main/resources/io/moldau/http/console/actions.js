@@ -1,4 +1,5 @@
 // What the dialog of each action asks, and how that becomes the action's arguments. The broker checks them.
+// Where the cluster may move on after a preview, previewed gives the rows to which the confirmation keeps.
 import { path } from '/api.js'
 
 const optional = text => text.trim() || undefined
@@ -90,7 +91,8 @@ export const resetGroup = (group, topics) => ({
     to: { time: time.trim(), offset: `offset:${offset}` }[to] ?? to,
     topic: optional(topic),
     partitions: optional(topic) && partitionsOf(partitions)
-  })
+  }),
+  previewed: rows => rows.map(row => ({ topic: row.topic, partition: row.partition, offset: String(row.new_offset) }))
 })
 
 /** Without a topic, in all. */
@@ -104,7 +106,8 @@ export const electLeaders = topic => ({
     name: 'unclean', label: 'Unclean: a replica that is not in sync may lead', kind: 'check',
     hint: 'This gives a leader to partitions that have none, and may lose records. Without it, the preferred replicas take over.'
   }],
-  args: ({ unclean }) => ({ topic, unclean })
+  args: ({ unclean }) => ({ topic, unclean }),
+  previewed: (rows, { unclean }) => (unclean ? rows.map(({ topic, partition }) => ({ topic, partition })) : undefined)
 })
 
 export const drainBroker = broker => ({

@@ -90,7 +90,9 @@ class Dialog extends Component {
   /** The second click of a double click on Preview confirms nothing. */
   async confirm(click) {
     if (this.state.busy || click.detail > 1) return
-    await this.ask(path('actions', this.props.action.name), () => this.state.args, 'done')
+    const { action } = this.props
+    const { args, preview } = this.state
+    await this.ask(path('actions', action.name), () => ({ ...args, previewed: action.previewed?.(preview.changes, args) }), 'done')
     events.dispatchEvent(new Event('changed'))
   }
 
@@ -126,7 +128,7 @@ class Dialog extends Component {
           next && h('a', { href: next.href, onClick: () => this.base.close() }, next.text),
           close(over ? 'Close' : action.dismiss || 'Cancel'),
           !over && (preview
-            ? h('button', { key: 'confirm', type: 'button', class: action.risky ? 'primary risky' : 'primary', 'aria-disabled': !!busy, onClick: click => this.confirm(click) }, action.confirm)
+            ? h('button', { key: 'confirm', type: 'button', class: action.risky || preview.notes.length ? 'primary risky' : 'primary', 'aria-disabled': !!busy, onClick: click => this.confirm(click) }, action.confirm)
             : h('button', { key: 'preview', type: 'submit', class: 'primary', 'aria-disabled': !!busy }, 'Preview')))))
   }
 }

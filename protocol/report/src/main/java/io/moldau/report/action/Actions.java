@@ -2,6 +2,7 @@ package io.moldau.report.action;
 
 import io.moldau.admin.ConfigResource;
 import io.moldau.config.Units;
+import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.JobId;
 import io.moldau.report.Listing;
 import io.moldau.report.PartitionChoice;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +45,8 @@ public final class Actions {
                     List.of("topic", "partitions", "replication_factor", "configs")),
             new Kind("configure-topic", (given, means) -> configureTopic(given), List.of("topic", "set", "delete")),
             new Kind("produce", Actions::produce, List.of("topic", "partition", "key", "value", "headers")),
-            new Kind("reset-group", Actions::resetGroup, List.of("group", "to", "topic", "partitions")),
-            new Kind("elect-leaders", (given, means) -> electLeaders(given), List.of("topic", "unclean")),
+            new Kind("reset-group", Actions::resetGroup, List.of("group", "to", "topic", "partitions", "previewed")),
+            new Kind("elect-leaders", (given, means) -> electLeaders(given), List.of("topic", "unclean", "previewed")),
             new Kind("drain-broker", Actions::drainBroker, List.of("broker", "throttle")),
             new Kind("cancel-job", Actions::cancelJob, List.of("job")));
 
@@ -133,11 +135,32 @@ public final class Actions {
         }
         // The command may run later, and in another zone.
         String fixed = target instanceof ResetTarget.AtTime at ? at.time().toString() : to;
-        return new ResetAction(group, choices(given, topic, partitions), target, fixed);
+        Map<TopicPartition, Long> previewed = new TreeMap<>();
+        previewed(given, "topic", "partition", "offset")
+                .forEach(row -> previewed.put(partitionOf(row), row.offset("offset")));
+        return new ResetAction(group, choices(given, topic, partitions), target, fixed, previewed);
     }
 
     private static Action electLeaders(Arguments given) {
-        return new LeaderElection(choices(given, given.optionalName("topic"), List.of()), given.flag("unclean"));
+        List<String> asked = choices(given, given.optionalName("topic"), List.of());
+        List<String> previewed = PartitionChoice.texts(previewed(given, "topic", "partition").stream()
+                .map(Actions::partitionOf)
+                .toList());
+        return new LeaderElection(previewed.isEmpty() ? asked : previewed, given.flag("unclean"));
+    }
+
+    /** The rows of a preview, to which a confirmation keeps; empty without the argument. */
+    private static List<Arguments> previewed(Arguments given, String... fields) {
+        List<Arguments> rows = given.objects("previewed", fields);
+        if (rows.isEmpty() && given.isNamed("previewed")) {
+            throw given.invalid("previewed", "must name a partition");
+        }
+        return rows;
+    }
+
+    private static TopicPartition partitionOf(Arguments row) {
+        return new TopicPartition(
+                row.name("topic"), row.required("partition", row.optionalNumber("partition", 0, Integer.MAX_VALUE)));
     }
 
     private static List<String> choices(Arguments given, @Nullable String topic, List<Integer> partitions) {

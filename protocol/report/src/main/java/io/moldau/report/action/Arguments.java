@@ -69,6 +69,15 @@ final class Arguments {
         return value == null ? null : number(name, value, low, high);
     }
 
+    /** A number from 0, also as text: JavaScript cannot write every long as a number. */
+    long offset(String name) {
+        String digits = required(name, optionalTextOrNumber(name));
+        if (!digits.matches("\\d{1,19}") || new BigInteger(digits).bitLength() >= Long.SIZE) {
+            throw invalid(name, "must be a whole number from 0 to " + Long.MAX_VALUE);
+        }
+        return Long.parseLong(digits);
+    }
+
     boolean flag(String name) {
         Object value = values.get(name);
         if (value != null && !(value instanceof Boolean)) {

@@ -2,6 +2,7 @@ package io.moldau.report.action;
 
 import io.moldau.admin.Admin;
 import io.moldau.admin.ConfigResource;
+import io.moldau.admin.ConfigValue;
 import io.moldau.admin.Futures;
 import io.moldau.config.BrokerOverrides;
 import io.moldau.config.KeyTable;
@@ -10,6 +11,7 @@ import io.moldau.config.Units;
 import io.moldau.report.KeyFinder;
 import io.moldau.report.Listing;
 import io.moldau.report.TopicFinder;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +57,7 @@ public record ConfigChange(ConfigResource resource, Map<String, String> set, Set
         return "Changed the configuration of " + resource + ".";
     }
 
-    /** Warnings of settings that brokers accept without following them, or not at once. */
+    /** Warnings of settings that brokers accept without following them, or not at once, and of a unit that seems to be missing. */
     public List<String> caveats() {
         return set.entrySet().stream()
                 .flatMap(setting -> caveat(setting.getKey(), setting.getValue()).stream())
@@ -65,6 +67,11 @@ public record ConfigChange(ConfigResource resource, Map<String, String> set, Set
     private Optional<String> caveat(String key, String value) {
         KeyTable table = KeyFinder.table(resource);
         if (table == KeyTable.topic()) {
+            String number = value.strip();
+            if (key.equals("retention.ms") && number.matches("[1-9]\\d{0,2}")) {
+                return Optional.of(
+                        key + "=" + number + " is " + number + " milliseconds; for days write " + number + "d");
+            }
             return TopicConfig.withoutEffect(key, value);
         }
         return table == KeyTable.broker() ? BrokerOverrides.caveatOf(key) : Optional.empty();
@@ -74,20 +81,30 @@ public record ConfigChange(ConfigResource resource, Map<String, String> set, Set
     public Outcome preview(Admin admin) {
         check(admin);
         Futures.await(admin.configs().validate(resource, set, unset));
-        return new Outcome("The configuration of " + resource + " could be changed.", changes(admin), caveats());
+        return outcome("The configuration of " + resource + " could be changed.", present(admin));
     }
 
     @Override
     public Outcome run(Admin admin) {
         check(admin);
-        Listing changes = changes(admin);
+        List<ConfigValue> before = present(admin);
         apply(admin);
-        return new Outcome(done(), changes, caveats());
+        return outcome(done(), before);
     }
 
-    private Listing changes(Admin admin) {
+    private List<ConfigValue> present(Admin admin) {
+        return Futures.await(admin.configs().describe(resource));
+    }
+
+    private Outcome outcome(String summary, List<ConfigValue> before) {
+        List<String> notes = new ArrayList<>(new RecordLosses(before, this).warnings());
+        notes.addAll(caveats());
+        return new Outcome(summary, changes(before), notes);
+    }
+
+    private Listing changes(List<ConfigValue> before) {
         Map<String, @Nullable String> present = new HashMap<>();
-        Futures.await(admin.configs().describe(resource)).forEach(each -> present.put(each.name(), each.value()));
+        before.forEach(each -> present.put(each.name(), each.value()));
         Listing listing = new Listing("key", "from", "to");
         set.forEach((key, value) -> listing.row(key, present.get(key), value));
         unset.forEach(key -> listing.row(key, present.get(key), null));

@@ -1,26 +1,39 @@
 package io.moldau.report.action;
 
 import io.moldau.admin.Admin;
+import io.moldau.protocol.api.TopicPartition;
+import io.moldau.report.PartitionChoice;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * An {@link OffsetReset} as an action.
  *
  * @param to the target as the command reads it
+ * @param previewed the offsets that the user has confirmed, in the place of topics and target; empty to look them up
  */
-record ResetAction(String group, List<String> topics, ResetTarget target, String to) implements Action {
+record ResetAction(
+        String group, List<String> topics, ResetTarget target, String to, Map<TopicPartition, Long> previewed)
+        implements Action {
 
     @Override
     public Outcome preview(Admin admin) {
-        return outcome(OffsetReset.plan(admin, group, topics, target), "This commits", "is");
+        return outcome(plan(admin), "This commits", "is");
     }
 
     @Override
     public Outcome run(Admin admin) {
-        OffsetReset reset = OffsetReset.plan(admin, group, topics, target);
+        OffsetReset reset = plan(admin);
         reset.commit(admin);
         return outcome(reset, "Committed", "was");
+    }
+
+    private OffsetReset plan(Admin admin) {
+        return previewed.isEmpty()
+                ? OffsetReset.plan(admin, group, topics, target)
+                : OffsetReset.plan(
+                        admin, group, PartitionChoice.texts(previewed.keySet()), new ResetTarget.Chosen(previewed));
     }
 
     private Outcome outcome(OffsetReset reset, String commits, String is) {
