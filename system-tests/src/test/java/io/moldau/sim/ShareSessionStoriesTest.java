@@ -10,6 +10,7 @@ import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.AlterClientQuotasRequest;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.FindCoordinatorRequest;
+import io.moldau.protocol.message.IncrementalAlterConfigsRequest;
 import io.moldau.protocol.message.ProduceRequest;
 import io.moldau.protocol.message.ProduceRequest.PartitionProduceData;
 import io.moldau.protocol.message.ProduceRequest.TopicProduceData;
@@ -375,5 +376,62 @@ class ShareSessionStoriesTest {
         var answers = a.fetch();
         assertThat(ranges(answers)).containsExactly("0:0-999*1");
         assertThat(answers.get(0).throttleTimeMs()).isPositive();
+    }
+
+    @Test
+    void aFetchThatWaitsForNoRecordsWaitsForTheDeliveryState() {
+        Client admin = start();
+        Member a = new Member();
+        produce(admin, 0, 2);
+        assertThat(ranges(a.fetch(request -> request.minBytes(0)))).containsExactly("0:0-1*1");
+        assertThat(ranges(a.fetch(request -> request.minBytes(0)))).isEmpty();
+
+        a.epoch = 0;
+        assertThat(ranges(a.fetch(request -> request.minBytes(0)))).isEmpty();
+        produce(admin, 1, 1);
+        a.epoch = 0;
+        assertThat(ranges(a.fetch(request -> request.maxWaitMs(0)))).containsExactly("1:0-0*1");
+    }
+
+    @Test
+    void aFetchWaitsForItsMinimumOfBytesFromAllPartitionsAndLocksNothingMeanwhile() {
+        Client admin = start();
+        int threeBatches = 3 * Batches.of(1, 0).buffer().remaining();
+        Member a = new Member();
+        var parked = a.fetch(request -> request.minBytes(threeBatches));
+        produce(admin, 0, 1);
+        world.runFor(SOON_MS);
+        assertThat(parked).isEmpty();
+        assertThat(ranges(new Member().fetch())).containsExactly("0:0-0*1");
+
+        produce(admin, 1, 1);
+        produce(admin, 1, 1);
+        world.runFor(SOON_MS);
+        assertThat(parked).isEmpty();
+        produce(admin, 0, 1);
+        assertThat(ranges(parked)).containsExactlyInAnyOrder("0:1-1*1", "1:0-1*1");
+
+        produce(admin, 0, 1);
+        assertThat(ranges(a.fetch(request -> request.minBytes(threeBatches).maxWaitMs(500))))
+                .as("at the end of the wait")
+                .containsExactly("0:2-2*1");
+        produce(admin, 0, 1);
+        assertThat(ranges(a.fetch(request -> request.minBytes(threeBatches).maxRecords(1))))
+                .as("with all the records that it may take")
+                .containsExactly("0:3-3*1");
+    }
+
+    @Test
+    void aStateThatIsTooLargeGivesMembersAnErrorAfterWhichTheyFetchAgain() {
+        Client admin = start();
+        var limit = new IncrementalAlterConfigsRequest.AlterableConfig("max.message.bytes", (byte) 0, "70");
+        var topic =
+                new IncrementalAlterConfigsRequest.AlterConfigsResource((byte) 2, "__consumer_offsets", List.of(limit));
+        soon(admin.send(new IncrementalAlterConfigsRequest(List.of(topic), false), ApiMessage.class));
+        world.runFor(SOON_MS);
+
+        assertThat(partitions(soon(new Member().fetch())).map(each -> ErrorCode.of(each.errorCode())))
+                .contains(ErrorCode.UNKNOWN_SERVER_ERROR)
+                .doesNotContain(ErrorCode.MESSAGE_TOO_LARGE);
     }
 }

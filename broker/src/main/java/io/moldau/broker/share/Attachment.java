@@ -34,11 +34,30 @@ public final class Attachment {
     /** Whether it was woken, and has yet to come for its records. */
     boolean hasTurn;
 
+    /** Null while one record is enough. */
+    private @Nullable ByteMinimum minimum;
+
+    /** This partition's part of the bytes that are ready for {@link #minimum}. */
+    private long readyBytes;
+
     Attachment(ShareShard shard, SharePartitionKey key, TopicPartition id, String member) {
         this.shard = shard;
         this.key = key;
         this.id = id;
         this.member = member;
+    }
+
+    /** Makes {@link #acquire} lock nothing until the fetch has this minimum; null if one record is enough. */
+    public void expect(@Nullable ByteMinimum ofFetch) {
+        if (ofFetch != minimum) {
+            minimum = ofFetch;
+            readyBytes = 0;
+        }
+    }
+
+    /** Whether the member has to wait for the delivery state or the disk, even if there are records. */
+    public boolean isLoading() {
+        return partition != null && partition.isLoadingFor(this);
     }
 
     /**
@@ -96,6 +115,27 @@ public final class Attachment {
         stopWaiting();
         if (current != null) {
             current.detach(this);
+        }
+    }
+
+    boolean countsBytes() {
+        return minimum != null && !minimum.isZero();
+    }
+
+    boolean waitsOnlyForLoading() {
+        return minimum != null && minimum.isZero();
+    }
+
+    boolean hasMinimum() {
+        return minimum == null || minimum.isReached();
+    }
+
+    /** Notes what the partition has ready. With all the records that the fetch may take, a wait gains nothing. */
+    void offer(long records, long bytes) {
+        if (minimum != null) {
+            long counted = records > 0 && records >= wanted ? Integer.MAX_VALUE : bytes;
+            minimum.add(counted - readyBytes);
+            readyBytes = counted;
         }
     }
 

@@ -182,7 +182,11 @@ final class SharePartition {
             long fairShare = turns.fairShare(settings, nowMs);
             long left = fairShare - window.heldBy(attachment.member);
             long promised = hadTurn ? 0 : turns.promised(fairShare);
-            if (left > 0 && (promised == 0 || promised < supply(window, settings, nowMs))) {
+            if (attachment.countsBytes()) {
+                long supply = supply(window, settings, nowMs);
+                attachment.offer(supply, readyBytes(supply, window, settings, nowMs));
+            }
+            if (left > 0 && attachment.hasMinimum() && (promised == 0 || promised < supply(window, settings, nowMs))) {
                 var acquisition = new Acquisition(window, attachment.member, limits, settings, left, nowMs);
                 acquired = reader.read(acquisition, limits, settings);
             }
@@ -269,6 +273,17 @@ final class SharePartition {
         return window.ready(nowMs) + Math.max(0, Math.min(window.room(settings), end - window.end()));
     }
 
+    private long readyBytes(long supply, Window window, ShareSettings settings, long nowMs) {
+        return supply == 0 ? 0 : reader.bytesFrom(window.nextReady(0, nowMs), settings);
+    }
+
+    boolean isLoadingFor(Attachment attachment) {
+        return delivery == null
+                || Math.max(afterWrite, attachment.afterWrite)
+                        > delivery.window().stored()
+                || reader.isLoading();
+    }
+
     /** Does what is due after any change: writes, dead letters, turns, the timer, or the end. */
     void settle() {
         if (!isLive()) {
@@ -287,7 +302,9 @@ final class SharePartition {
             delivery.archiver().proceed();
             if (hasWaiters) {
                 ShareSettings settings = settings();
-                turns.wake(supply(window, settings, nowMs), turns.fairShare(settings, nowMs), window);
+                long supply = supply(window, settings, nowMs);
+                turns.offer(supply, () -> readyBytes(supply, window, settings, nowMs));
+                turns.wake(supply, turns.fairShare(settings, nowMs), window);
             }
             long deadline = delivery.locks().nextDeadline(nowMs);
             setTimer(deadline, nowMs);

@@ -106,9 +106,31 @@ final class ShareReader {
         onChange.run();
     }
 
+    boolean isLoading() {
+        return loading;
+    }
+
+    /**
+     * The bytes from an offset below the {@link #end} to that end, or to the end of its segment. The highest int if a wait
+     * gains nothing: the records are old or many, or the read has something to report.
+     */
+    int bytesFrom(long offset, ShareSettings settings) {
+        ReadResult result =
+                partition.reads().read(new ReadRequest(readerOf(settings), offset, -1, -1, -1, MAX_BYTES, true, false));
+        try (LogSlice slice = result.slice()) {
+            return slice.isEmpty() || slice.isRemote() || slice.sizeInBytes() >= MAX_BYTES / 2
+                    ? Integer.MAX_VALUE
+                    : slice.sizeInBytes();
+        }
+    }
+
+    private static Reader readerOf(ShareSettings settings) {
+        return settings.readCommitted() ? Reader.COMMITTED_CONSUMER : Reader.CONSUMER;
+    }
+
     /** Fills an acquisition. The result is {@link Acquired#NOTHING} or has a withheld slice if it stays empty. */
     Acquired read(Acquisition acquisition, AcquireLimits limits, ShareSettings settings) {
-        Reader reader = settings.readCommitted() ? Reader.COMMITTED_CONSUMER : Reader.CONSUMER;
+        Reader reader = readerOf(settings);
         long from = acquisition.next(0);
         for (int reads = 0; reads < MAX_READS && from >= 0 && from < end(settings) && !loading; reads++) {
             boolean warm = warmBytes > 0 && from >= warmFirst && from <= warmLast && ports.nowMs() < warmUntilMs;

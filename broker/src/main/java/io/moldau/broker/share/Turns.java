@@ -4,6 +4,7 @@ import io.moldau.config.ShareSettings;
 import io.moldau.protocol.runtime.Loop;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /** Spreads the records of a share partition over the members that want them. Owned by the partition's loop. */
 final class Turns {
@@ -59,13 +60,30 @@ final class Turns {
         return promised;
     }
 
+    /**
+     * Brings the waiters with a minimum of bytes up to date, and wakes those that have only waited for the loading.
+     *
+     * @param readyBytes reads the log, so it is asked at most once
+     */
+    void offer(long supply, LongSupplier readyBytes) {
+        long bytes = -1;
+        for (Attachment attachment : attachments) {
+            if (attachment.countsBytes() && attachment.isWaiting()) {
+                bytes = bytes < 0 ? readyBytes.getAsLong() : bytes;
+                attachment.offer(supply, bytes);
+            } else if (attachment.waitsOnlyForLoading() && attachment.isWaiting() && !attachment.isLoading()) {
+                attachment.giveTurn(loop);
+            }
+        }
+    }
+
     /** Wakes as many waiters as it takes to fetch {@code supply} records. */
     void wake(long supply, long fairShare, Window window) {
         long left = supply - promised(fairShare);
         for (Attachment attachment : attachments) {
             if (left <= 0) {
                 return;
-            } else if (attachment.isWaiting() && attachment.afterWrite <= window.stored()) {
+            } else if (attachment.isWaiting() && attachment.afterWrite <= window.stored() && attachment.hasMinimum()) {
                 long takes = Math.min(attachment.wanted, fairShare - window.heldBy(attachment.member));
                 if (takes > 0) {
                     attachment.giveTurn(loop);

@@ -5,14 +5,17 @@ import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.share.AcquireLimits;
 import io.moldau.broker.share.Acquired;
+import io.moldau.broker.share.ByteMinimum;
 import io.moldau.broker.share.ShareShard;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.runtime.Loop;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +27,16 @@ import org.jspecify.annotations.Nullable;
  * <p>A parked fetch goes on in the loop that wakes it, which saves two changes of thread for each record that finds an
  * idle member. {@link #signals} decides which loop that is: the fields belong to the one that has raised it from 0, and
  * pass on with the visits.
+ *
+ * <p>A fetch with a minimum of bytes locks nothing while it waits. When one partition completes that minimum, or the time
+ * is over, a last round takes what the others have.
  */
 final class AcquireOperation {
     /** Each slice keeps a file open until the response is sent. */
     private static final int MAX_SLICES = 1_000;
+
+    /** How long a fetch without any wait of its own gives its partitions to load; each new session needs that. */
+    private static final int LOADING_WAIT_MS = 500;
 
     /** The partitions of one shard, in their turn. */
     private static final class Stop {
@@ -51,6 +60,15 @@ final class AcquireOperation {
     private final AtomicInteger signals = new AtomicInteger(1);
 
     private volatile boolean mayWait;
+    private volatile boolean isOverdue;
+
+    /** Null if one record is enough. */
+    private @Nullable ByteMinimum minimum;
+
+    /** The partitions for which a fetch waits that waits for no records; null for other fetches. */
+    private final @Nullable Set<Source> loading;
+
+    private boolean isLastRound;
 
     private int seen = 1;
     private int records;
@@ -60,19 +78,24 @@ final class AcquireOperation {
     /**
      * @param inTurn not empty
      * @param limits of the whole response
-     * @param maxWaitMs 0 or less to answer at once
+     * @param minBytes 0 or less to answer once the partitions are loaded
+     * @param maxWaitMs 0 or less for the same
      * @param done runs once, on any of the loops, with the partitions that have records or an error; takes the slices
      */
     AcquireOperation(
             Request request,
             List<Source> inTurn,
             AcquireLimits limits,
+            int minBytes,
             int maxWaitMs,
             Consumer<Map<Source, Acquired>> done) {
         this.request = request;
         this.limits = limits;
-        this.maxWaitMs = maxWaitMs;
-        this.mayWait = maxWaitMs > 0;
+        this.maxWaitMs = maxWaitMs > 0 ? maxWaitMs : LOADING_WAIT_MS;
+        this.mayWait = true;
+        int wanted = maxWaitMs > 0 ? Math.max(0, Math.min(minBytes, limits.maxBytes())) : 0;
+        this.minimum = wanted == 1 ? null : new ByteMinimum(wanted);
+        this.loading = wanted == 0 ? new HashSet<>() : null;
         this.done = done;
         Map<ShareShard, Stop> byShard = new LinkedHashMap<>();
         for (Source source : inTurn) {
@@ -117,7 +140,10 @@ final class AcquireOperation {
             }
             if (count > 1 && hasRoom()) {
                 visit((index + 1) % stops.size(), count - 1);
-            } else if (!results.isEmpty() || !mayWait || !request.isAwaited()) {
+            } else if (!results.isEmpty()
+                    || !mayWait
+                    || !request.isAwaited()
+                    || (loading != null && loading.isEmpty())) {
                 finish();
             } else {
                 park(index);
@@ -133,10 +159,11 @@ final class AcquireOperation {
     }
 
     private void acquire(int stop, Source source) {
-        if (source.isAwaited) {
+        if (isLastRound ? results.containsKey(source) : source.isAwaited) {
             return;
         }
         try {
+            source.attachment.expect(minimum);
             Acquired acquired = source.attachment.acquire(new AcquireLimits(
                     limits.maxRecords() - records,
                     limits.batchSize(),
@@ -147,7 +174,12 @@ final class AcquireOperation {
                 results.put(source, acquired);
                 records += acquired.count();
                 bytes += acquired.slice().sizeInBytes();
+            } else if (loading != null && !source.attachment.isLoading()) {
+                loading.remove(source);
             } else if (results.isEmpty() && mayWait) {
+                if (loading != null) {
+                    loading.add(source);
+                }
                 source.isAwaited = true;
                 stops.get(stop).hasWaited = true;
                 source.attachment.await(() -> onTurn(stop, source));
@@ -161,7 +193,10 @@ final class AcquireOperation {
     private void park(int index) {
         Loop loop = stops.get(index).loop;
         if (timer == null) {
-            timer = loop.schedule(maxWaitMs, this::hurry);
+            timer = loop.schedule(maxWaitMs, () -> {
+                isOverdue = true;
+                hurry();
+            });
         }
         int unseen = signals.addAndGet(-seen);
         if (unseen > 0) {
@@ -173,6 +208,13 @@ final class AcquireOperation {
     private void finish() {
         if (timer != null) {
             timer.cancel();
+        }
+        if (minimum != null && !minimum.isZero() && (isOverdue || !results.isEmpty())) {
+            minimum = null;
+            mayWait = false;
+            isLastRound = true;
+            start();
+            return;
         }
         // Posted before the answer, so that they precede the next fetch of the session.
         for (Stop stop : stops) {

@@ -133,7 +133,8 @@ final class ShareFetchCall {
                 request,
                 inTurn,
                 limits,
-                body.minBytes() > 0 ? waitMs(body) : 0,
+                body.minBytes(),
+                waitMs(body),
                 results -> loop.run(() -> onAcquired(admitted, results, topics)));
         session.becomeBusy(operation::hurry);
         request.loop().run(() -> request.onAbandoned(operation::hurry));
@@ -185,7 +186,12 @@ final class ShareFetchCall {
     private static ErrorCode forMembers(ErrorCode error) {
         return switch (error) {
             case COORDINATOR_NOT_AVAILABLE -> ErrorCode.NOT_LEADER_OR_FOLLOWER;
-            case GROUP_ID_NOT_FOUND -> ErrorCode.UNKNOWN_SERVER_ERROR;
+            case GROUP_ID_NOT_FOUND,
+                    MESSAGE_TOO_LARGE,
+                    CLUSTER_AUTHORIZATION_FAILED,
+                    INVALID_GROUP_ID,
+                    INVALID_REQUEST,
+                    UNSUPPORTED_VERSION -> ErrorCode.UNKNOWN_SERVER_ERROR;
             default -> error;
         };
     }
