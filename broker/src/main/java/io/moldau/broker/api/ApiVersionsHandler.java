@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,9 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> {
      * byte of the epoch for a length, and cannot connect unless that is 0.
      */
     private static final long MAX_EPOCH_FOR_OLDER = Long.MAX_VALUE >>> Byte.SIZE;
+
+    /** A name or version of a client's software (KIP-511). */
+    private static final Pattern SOFTWARE = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?");
 
     private static final int NO_NODE = -1;
 
@@ -107,6 +111,11 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> {
 
     @Override
     public void handle(Request request, ApiVersionsRequest message) {
+        if (request.header().apiVersion() >= ApiVersionsRequest.CLIENT_SOFTWARE_NAME_SINCE
+                && !(SOFTWARE.matcher(message.clientSoftwareName()).matches()
+                        && SOFTWARE.matcher(message.clientSoftwareVersion()).matches())) {
+            throw new ApiException(ErrorCode.INVALID_REQUEST, "the name or version of the software is malformed");
+        }
         request.identifyClient(message.clientSoftwareName(), message.clientSoftwareVersion());
         checkDestination(message);
         FinalizedFeatures now = features.get();

@@ -356,6 +356,18 @@ class RequestDispatcherTest {
         }
     }
 
+    @Test
+    void aMalformedNameOrVersionOfTheSoftwareIsRefused() throws Exception {
+        byte[][] bodies = {{0, 1, 2, '1', 0}, {0, 2, 'a', 1, 0}, {0, 3, 'a', '-', 2, '1', 0}};
+        try (TestBroker broker = broker();
+                RawClient client = new RawClient(broker.port())) {
+            for (byte[] body : bodies) {
+                client.header(API_VERSIONS, 3, 1, 10 + body.length).raw(body).flush();
+                assertThat(read(client.responseBytes(), 3).errorCode()).isEqualTo(ErrorCode.INVALID_REQUEST.code());
+            }
+        }
+    }
+
     private static final class ListGroups implements ApiHandler<ListGroupsRequest> {
         private final BiConsumer<Request, ListGroupsRequest> action;
 

@@ -19,23 +19,20 @@ final class FetchTarget {
     /**
      * The identity of a target in a session: by topic id if the client uses ids, by name otherwise. Ordered, so that
      * hash tables stay fast when a client picks names whose hashes are equal.
+     *
+     * @param usesId the same for all keys of a session; a client may send the zero id, or the empty name
      */
-    record Key(Uuid topicId, String topic, int partition) implements Comparable<Key> {
+    record Key(Uuid topicId, String topic, int partition, boolean usesId) implements Comparable<Key> {
 
         private static final Comparator<Key> ORDER =
                 Comparator.comparing(Key::topic).thenComparing(Key::topicId).thenComparingInt(Key::partition);
 
         static Key named(String topic, int partition) {
-            return new Key(Uuid.ZERO, topic, partition);
+            return new Key(Uuid.ZERO, topic, partition, false);
         }
 
         static Key identified(Uuid topicId, int partition) {
-            return new Key(topicId, "", partition);
-        }
-
-        /** Also true of the zero id, which no topic has. */
-        boolean usesId() {
-            return topic.isEmpty();
+            return new Key(topicId, "", partition, true);
         }
 
         @Override

@@ -16,6 +16,7 @@ import io.moldau.protocol.message.AlterClientQuotasRequest.EntryData;
 import io.moldau.protocol.message.AlterClientQuotasRequest.OpData;
 import io.moldau.protocol.message.AlterClientQuotasResponse;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -140,7 +141,9 @@ public final class AlterClientQuotasHandler implements ApiHandler<AlterClientQuo
         return new AlterClientQuotasResponse.EntryData(
                 error.map(ApiException::error).orElse(ErrorCode.NONE).code(),
                 error.map(ApiException::getMessage).orElse(null),
+                // As in Kafka, the client id comes before the user.
                 entry.entity().stream()
+                        .sorted(Comparator.comparing(EntityData::entityType))
                         .map(part -> new AlterClientQuotasResponse.EntityData(part.entityType(), part.entityName()))
                         .toList());
     }

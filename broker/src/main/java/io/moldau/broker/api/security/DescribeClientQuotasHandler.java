@@ -18,6 +18,7 @@ import io.moldau.protocol.message.DescribeClientQuotasResponse.EntryData;
 import io.moldau.protocol.message.DescribeClientQuotasResponse.ValueData;
 import io.moldau.protocol.runtime.Loop;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +69,7 @@ public final class DescribeClientQuotasHandler implements ApiHandler<DescribeCli
                             .ifPresent(entity -> {
                                 List<ValueData> quotas = quotas(entity, settings);
                                 if (!quotas.isEmpty() && matches(message, entity.names())) {
-                                    entries.add(new EntryData(entity.parts(EntityData::new), quotas));
+                                    entries.add(new EntryData(parts(entity), quotas));
                                 }
                             }));
             request.respond(DescribeClientQuotasResponse.builder()
@@ -76,6 +77,13 @@ public final class DescribeClientQuotasHandler implements ApiHandler<DescribeCli
                     .entries(entries)
                     .build());
         }));
+    }
+
+    /** The client id comes before the user, as from Kafka 4; some clients rely on that. */
+    private static List<EntityData> parts(QuotaEntity entity) {
+        return entity.parts(EntityData::new).stream()
+                .sorted(Comparator.comparing(EntityData::entityType))
+                .toList();
     }
 
     private static void check(List<ComponentData> components) {

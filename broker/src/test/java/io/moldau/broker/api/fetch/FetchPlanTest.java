@@ -8,6 +8,7 @@ import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.partition.ReadResult;
 import io.moldau.protocol.api.EqualHashes;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.FetchRequest;
 import io.moldau.protocol.message.FetchRequest.FetchPartition;
 import io.moldau.protocol.message.FetchRequest.FetchTopic;
@@ -387,5 +388,12 @@ class FetchPlanTest {
         assertThat(partitions(FetchPlan.of(sessions, NAMES, eve, false, request(id, -1))))
                 .isEmpty();
         assertThat(partitions(plan(request(id, 1)))).containsExactly(0);
+    }
+
+    @Test
+    void theEmptyNameCountsAsANameIfTheSessionUsesNames() {
+        FetchTarget target = new FetchTarget(FetchTarget.Key.named("", 0));
+        target.resolve(id -> null);
+        assertThat(target.resolved()).isEqualTo(new TopicPartition("", 0));
     }
 }

@@ -11,6 +11,8 @@ import io.moldau.protocol.message.AlterClientQuotasRequest.EntityData;
 import io.moldau.protocol.message.AlterClientQuotasRequest.EntryData;
 import io.moldau.protocol.message.AlterClientQuotasRequest.OpData;
 import io.moldau.protocol.message.AlterClientQuotasResponse;
+import io.moldau.protocol.message.DescribeClientQuotasRequest;
+import io.moldau.protocol.message.DescribeClientQuotasResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -23,8 +25,10 @@ class AlterClientQuotasTest {
     private static final ConfigEntity ALICE = ConfigEntity.user("alice");
 
     private final OneBroker broker = new OneBroker();
-    private final ServedHandlers served =
-            new ServedHandlers(broker.scheduler, new AlterClientQuotasHandler(broker.changes));
+    private final ServedHandlers served = new ServedHandlers(
+            broker.scheduler,
+            new AlterClientQuotasHandler(broker.changes),
+            new DescribeClientQuotasHandler(broker.store, broker.loop));
 
     /** @param entity such as {@code user=alice client-id}; a type without a name is its default */
     private static EntryData entry(String entity, OpData... ops) {
@@ -72,6 +76,20 @@ class AlterClientQuotasTest {
                 false,
                 entry("user=alice", new OpData("producer_byte_rate", 0, true), new OpData("SCRAM-SHA-256", 0, true)));
         assertThat(broker.stored.of(ALICE)).isEqualTo(credentials);
+    }
+
+    @Test
+    void responsesNameTheClientIdBeforeTheUser() {
+        EntryData entry = entry("user=alice client-id=app", new OpData("producer_byte_rate", 1, false));
+
+        var altered = served.ask(new AlterClientQuotasRequest(List.of(entry), false), AlterClientQuotasResponse.class)
+                .response();
+        var described = served.ask(
+                        new DescribeClientQuotasRequest(List.of(), false), DescribeClientQuotasResponse.class)
+                .response();
+
+        assertThat(altered.toString()).containsSubsequence("client-id", "user");
+        assertThat(described.toString()).containsSubsequence("client-id", "user");
     }
 
     @ParameterizedTest

@@ -84,14 +84,16 @@ public final class ClassicMembers {
     private void join(ConsumerGroup group, JoinCall call) {
         JoinGroupRequest request = call.request();
         StoredConsumerGroup stored = group.stored();
-        ConsumerGroupMemberMetadataValue member = admit(group, call);
+        admit(group, call);
         String instanceId = request.groupInstanceId();
         boolean isNew = request.memberId().isEmpty();
         String memberId = isNew ? Heartbeats.newMemberId(context) : request.memberId();
         if (isNew && instanceId == null && call.needsKnownId()) {
             call.refuse(ErrorCode.MEMBER_ID_REQUIRED, memberId);
             return;
-        } else if (!isNew && instanceId != null) {
+        }
+        ConsumerGroupMemberMetadataValue member = memberOf(call);
+        if (!isNew && instanceId != null) {
             group.member(memberId, instanceId);
         }
         Set<PartitionId> owned = ClassicBytes.owned(
@@ -106,7 +108,7 @@ public final class ClassicMembers {
         new ClassicJoin(group, groups, conversions, call, memberId).answer(hadNothing);
     }
 
-    private ConsumerGroupMemberMetadataValue admit(ConsumerGroup group, JoinCall call) {
+    private void admit(ConsumerGroup group, JoinCall call) {
         JoinGroupRequest request = call.request();
         ConsumerProtocolConfig settings = group.settings();
         ErrorCode error = classic.check(call);
@@ -122,6 +124,10 @@ public final class ClassicMembers {
                 || ClassicBytes.commonProtocol(group.stored(), names).isEmpty()) {
             throw new ApiException(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
         }
+    }
+
+    private static ConsumerGroupMemberMetadataValue memberOf(JoinCall call) {
+        JoinGroupRequest request = call.request();
         try {
             return ClassicBytes.member(
                     request.groupInstanceId(),

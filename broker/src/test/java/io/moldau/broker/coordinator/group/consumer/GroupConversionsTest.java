@@ -339,4 +339,13 @@ class GroupConversionsTest extends ConsumerFixture {
 
         assertThat(old.lastError).isEqualTo(ErrorCode.FENCED_INSTANCE_ID);
     }
+
+    @Test
+    void aClassicMemberGetsItsIdBeforeItsSubscriptionIsRead() {
+        ann.follow();
+        old.lacksSubscription = true;
+
+        assertThat(old.step().id).isNotEmpty();
+        assertThat(old.step().lastError).isEqualTo(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+    }
 }

@@ -44,6 +44,7 @@ final class TestClassic {
     String instanceId;
     String assignor = "robin";
     byte[] userData;
+    boolean lacksSubscription;
     String id = "";
     int generation = -1;
     final SortedSet<PartitionId> owned = new TreeSet<>();
@@ -154,8 +155,8 @@ final class TestClassic {
                 .sessionTimeoutMs(CLASSIC_SESSION_MS)
                 .rebalanceTimeoutMs(20_000)
                 .protocolType("consumer")
-                .protocols(List.of(
-                        new JoinGroupRequest.JoinGroupRequestProtocol(assignor, Versioned.write(subscription, 1))))
+                .protocols(List.of(new JoinGroupRequest.JoinGroupRequestProtocol(
+                        assignor, lacksSubscription ? new byte[0] : Versioned.write(subscription, 1))))
                 .build();
     }
 
