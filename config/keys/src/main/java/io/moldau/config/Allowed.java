@@ -65,6 +65,9 @@ public final class Allowed {
 
         @Override
         public String describe() {
+            if (pattern.pattern().matches("\\(\\?i\\)[\\w|]+")) {
+                return "one of " + pattern.pattern().replace("(?i)", "").replace("|", ", ");
+            }
             return pattern.pattern().equals(".+") ? "not empty" : "of the form " + pattern.pattern();
         }
     }

@@ -82,19 +82,24 @@ public record ConfigKey(
         try {
             value = type.parse(text);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(e.getMessage() + advice(text), e);
+            throw new IllegalArgumentException(e.getMessage() + slipIn(text).orElseGet(() -> advice(text)), e);
         }
         if (!allowed.accepts(value)) {
-            throw new IllegalArgumentException(allowed.describe());
+            throw new IllegalArgumentException(allowed.describe() + slipIn(text).orElse(""));
         }
         return value;
     }
 
+    /** What other formats allow beside a value, and properties take for a part of it. */
+    private static Optional<String> slipIn(String text) {
+        if (text.contains("#")) {
+            return Optional.of("; a comment needs a line of its own");
+        }
+        return text.strip().matches("\".*\"|'.*'") ? Optional.of("; leave out the quotes") : Optional.empty();
+    }
+
     /** What to write in the place of a value that is not of this key's type. Kafka reads the same files and nodes. */
     private String advice(String text) {
-        if (text.contains("#")) {
-            return "; a comment needs a line of its own";
-        }
         return Units.number(this, text)
                 .map(number -> type == ConfigType.INT && number > Integer.MAX_VALUE
                         ? "; the most is " + Integer.MAX_VALUE

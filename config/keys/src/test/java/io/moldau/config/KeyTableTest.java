@@ -3,6 +3,7 @@ package io.moldau.config;
 import static java.util.Map.entry;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -186,6 +187,26 @@ class KeyTableTest {
         assertThat(KeyTable.broker().nearest("log.segments.bytes")).contains("log.segment.bytes");
         assertThat(KeyTable.broker().nearest("plugin.users")).isEmpty();
         assertThat(KeyTable.broker().nearest("")).isEmpty();
+    }
+
+    @Test
+    void aChoiceOfWordsIsDescribedInWords() {
+        assertThatThrownBy(() -> KeyTable.producer().get("security.protocol").parse("\"SSL\""))
+                .hasMessageContaining("must be one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL")
+                .hasMessageContaining("quotes");
+    }
+
+    @Test
+    void theKeysOfDeadLettersChangeAtRunTime() {
+        Map.of(
+                        "errors.deadletterqueue.topic.name.prefix",
+                        "dead.",
+                        "errors.deadletterqueue.auto.create.topics.enable",
+                        "true")
+                .forEach((key, value) -> {
+                    assertThat(BrokerOverrides.problemOf(key, value, true)).isEmpty();
+                    assertThat(BrokerOverrides.caveatOf(key)).isEmpty();
+                });
     }
 
     /** The differences between a table and Kafka: {@code key -> "their default -> ours"}, or another difference. */
