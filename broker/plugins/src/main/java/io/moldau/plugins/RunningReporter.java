@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -27,6 +28,7 @@ import org.apache.kafka.common.metrics.MetricValueProvider;
 import org.apache.kafka.common.metrics.MetricsContext;
 import org.apache.kafka.common.metrics.MetricsReporter;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.server.telemetry.ClientTelemetry;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,10 +75,20 @@ final class RunningReporter implements ReporterPort {
         step(() -> {
             MetricsReporter created = host.create(KEY, className, MetricsReporter.class);
             reporter = created;
+            caveatOf(created.getClass()).ifPresent(LOG::warn);
             host.run(KEY, className, "configure", () -> created.configure(settings));
             host.run(KEY, className, "contextChange", () -> created.contextChange(context));
             host.reconfigurable(created, null);
         });
+    }
+
+    /** What a reporter of this class gets from Kafka, and not here. */
+    static Optional<String> caveatOf(Class<? extends MetricsReporter> type) {
+        return ClientTelemetry.class.isAssignableFrom(type)
+                ? Optional.of(
+                        KEY + "=" + type.getName() + " implements ClientTelemetry, and gets no metrics of clients;"
+                                + " with moldau.telemetry.enable=true they are in /metrics and in SQL")
+                : Optional.empty();
     }
 
     @Override

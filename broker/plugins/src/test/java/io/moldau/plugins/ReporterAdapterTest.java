@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.kafka.common.metrics.KafkaMetric;
 import org.apache.kafka.common.metrics.MetricsReporter;
+import org.apache.kafka.server.telemetry.ClientTelemetry;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -120,6 +121,14 @@ class ReporterAdapterTest {
                     .isInstanceOf(ConfigException.class)
                     .hasMessageContaining("metric.reporters=" + other);
         }
+    }
+
+    @Test
+    void aReporterThatExpectsTheMetricsOfClientsGetsAWarning() {
+        interface OfClients extends MetricsReporter, ClientTelemetry {}
+
+        assertThat(RunningReporter.caveatOf(OfClients.class).orElseThrow()).contains("gets no metrics of clients");
+        assertThat(RunningReporter.caveatOf(Reporter.class)).isEmpty();
     }
 
     private static @Nullable String problemOf(ReporterPort port) throws InterruptedException {
