@@ -28,14 +28,18 @@ public final class LineReader {
     private int limit;
     private boolean hasEnded;
     private long number;
+
+    /** Whether the last line has ended at a CR, to which an LF may belong. */
+    private boolean isAfterReturn;
+
     private @Nullable Charset utf16;
 
     /**
      * A reader of a stream, which the caller closes.
      *
      * @param maxBytes the limit for one line
-     * @param raw whether a line keeps all bytes but its LF. Otherwise it also loses a byte order mark and the CR of
-     *     CRLF, and UTF-16 becomes UTF-8
+     * @param raw whether a line keeps all bytes but its LF. Otherwise it also ends at CR or CRLF and loses a byte order mark,
+     *     and UTF-16 becomes UTF-8
      */
     public LineReader(InputStream in, int maxBytes, boolean raw) {
         this.in = in;
@@ -52,6 +56,9 @@ public final class LineReader {
         if (number++ == 0 && !raw) {
             findEncoding();
         }
+        if (isAfterReturn) {
+            skipLineFeed();
+        }
         if (!hasMore()) {
             return null;
         }
@@ -60,11 +67,23 @@ public final class LineReader {
             return line;
         }
         int from = Arrays.equals(line, 0, Math.min(line.length, MARK.length), MARK, 0, MARK.length) ? MARK.length : 0;
-        int to = line.length > from && line[line.length - 1] == '\r' ? line.length - 1 : line.length;
         if (from == line.length && from > 0 && hasEnded) {
             return null; // an empty file with a mark
         }
-        return to - from == line.length ? line : Arrays.copyOfRange(line, from, to);
+        return from == 0 ? line : Arrays.copyOfRange(line, from, line.length);
+    }
+
+    private void skipLineFeed() throws IOException {
+        isAfterReturn = false;
+        byte[] feed = "\n".getBytes(utf16 == null ? UTF_8 : utf16);
+        if (limit - next < feed.length) {
+            System.arraycopy(buffer, next, buffer, 0, limit - next);
+            limit -= next;
+            next = 0;
+        }
+        if (arrives(next + feed.length - 1) && Arrays.equals(buffer, next, next + feed.length, feed, 0, feed.length)) {
+            next += feed.length;
+        }
     }
 
     /** The number of the line that {@link #next} has read last, from 1. */
@@ -76,6 +95,9 @@ public final class LineReader {
     private void findEncoding() throws IOException {
         int end = 0;
         while (arrives(end) && buffer[end] != '\n') {
+            if (buffer[end] == '\r' && end > 0 && TextFile.utf16(buffer, limit) == null) {
+                return;
+            }
             end++;
         }
         boolean hasLineEnd = end < limit;
@@ -84,7 +106,9 @@ public final class LineReader {
             // Fields that NUL separates look like UTF-16 too, but for their line end.
             int length = arrives(end | 1) ? limit & ~1 : end;
             String start = new String(buffer, 0, length, order);
-            utf16 = start.startsWith(TextFile.MARK) || start.indexOf('\n') >= 0 ? order : null;
+            utf16 = start.startsWith(TextFile.MARK) || start.indexOf('\n') >= 0 || start.indexOf('\r') >= 0
+                    ? order
+                    : null;
         } else {
             utf16 = order;
         }
@@ -102,13 +126,14 @@ public final class LineReader {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         while (hasMore()) {
             int end = next;
-            while (end < limit && buffer[end] != '\n') {
+            while (end < limit && buffer[end] != '\n' && (raw || buffer[end] != '\r')) {
                 end++;
             }
             line.write(buffer, next, end - next);
             checkSize(line);
             next = Math.min(end + 1, limit);
             if (end < limit) {
+                isAfterReturn = buffer[end] == '\r';
                 break;
             }
         }
@@ -116,7 +141,7 @@ public final class LineReader {
     }
 
     private byte[] wideLine(Charset order) throws IOException {
-        int lineEnd = order.equals(UTF_16LE) ? '\n' << 8 : '\n';
+        boolean isLittleEndian = order.equals(UTF_16LE);
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         while (hasMore()) {
             int first = buffer[next++] & 0xff;
@@ -124,8 +149,9 @@ public final class LineReader {
                 throw notUtf16();
             }
             int second = buffer[next++] & 0xff;
-            int unit = first << 8 | second;
-            if (unit == lineEnd) {
+            int unit = isLittleEndian ? second << 8 | first : first << 8 | second;
+            if (unit == '\n' || unit == '\r') {
+                isAfterReturn = unit == '\r';
                 break;
             } else if (unit == 0) {
                 throw notUtf16();

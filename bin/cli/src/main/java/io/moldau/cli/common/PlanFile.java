@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A JSON file of Kafka's tools: an object with one list of partitions or topics. */
 public final class PlanFile {
@@ -49,7 +50,17 @@ public final class PlanFile {
             if (fields.get(field) instanceof Integer number) {
                 return number;
             }
-            throw lacks(field, "a whole number without quotes");
+            throw lacks(field, "a whole number" + remedyFor(fields.get(field)));
+        }
+
+        /** Completes "a whole number" for a value that is none, or is too large; empty if it is not even similar. */
+        public static String remedyFor(@Nullable Object value) {
+            if (value instanceof Number) {
+                return value.toString().matches("-?\\d+")
+                        ? " with fewer digits"
+                        : " without a decimal point or an exponent";
+            }
+            return value instanceof String ? " without quotes" : "";
         }
 
         /** The value of a field; a failure unless it is a {@code long}. */

@@ -59,10 +59,14 @@ public record ReassignmentFile(Map<TopicPartition, List<Integer>> targets, Sorte
     }
 
     private static List<Integer> brokers(PlanFile.Entry entry) {
-        if (entry.fields().get("replicas") instanceof List<?> replicas
-                && replicas.stream().allMatch(Integer.class::isInstance)) {
-            return replicas.stream().map(Integer.class::cast).toList();
+        if (!(entry.fields().get("replicas") instanceof List<?> replicas)) {
+            throw entry.lacks("replicas", "a list of broker ids");
         }
-        throw entry.lacks("replicas", "a list of broker ids without quotes");
+        for (Object id : replicas) {
+            if (!(id instanceof Integer)) {
+                throw entry.lacks("replicas", "a list of broker ids" + PlanFile.Entry.remedyFor(id));
+            }
+        }
+        return replicas.stream().map(Integer.class::cast).toList();
     }
 }

@@ -51,9 +51,10 @@ class LineReaderTest {
         assertThat(lines(byteByByte(bytes))).containsExactly("alice:1", "", "\u010a\ud83d\ude00");
     }
 
-    @Test
-    void aShortLineWaitsForNoOther() throws IOException {
-        InputStream typed = new SequenceInputStream(new ByteArrayInputStream("a\n".getBytes(UTF_8)), new InputStream() {
+    @ParameterizedTest
+    @ValueSource(strings = {"a\n", "a\r"})
+    void aShortLineWaitsForNoOther(String line) throws IOException {
+        InputStream typed = new SequenceInputStream(new ByteArrayInputStream(line.getBytes(UTF_8)), new InputStream() {
             @Override
             public int read() throws IOException {
                 throw new IOException("would block");
@@ -94,6 +95,18 @@ class LineReaderTest {
                 new ByteArrayInputStream("a\n".getBytes(UTF_16)), new ByteArrayInputStream("bob:2\n".getBytes(UTF_8)));
 
         assertThatThrownBy(() -> lines(joined)).hasMessageStartingWith("line 2 is not in UTF-16");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE", "UTF-16BE"})
+    void aCarriageReturnEndsALine(String saved) throws IOException {
+        for (String text : List.of("alice:1\rb:2\rc:3\r", "alice:1\r\rb\r\n\nc\n\rd", "alice:1\r\r\n")) {
+            byte[] bytes = text.getBytes(saved);
+
+            assertThat(lines(new ByteArrayInputStream(bytes)))
+                    .isEqualTo(text.lines().toList());
+            assertThat(lines(byteByByte(bytes))).isEqualTo(text.lines().toList());
+        }
     }
 
     private static InputStream byteByByte(byte[] bytes) {

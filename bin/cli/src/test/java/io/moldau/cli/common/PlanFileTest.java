@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,5 +62,15 @@ class PlanFileTest {
     void aSecondDocumentIsRefused() {
         assertThatThrownBy(() -> offsets("{\"list\":[{\"offset\":1}]}\n{\"list\":[{\"offset\":2}]}"))
                 .hasMessageContaining("p.json, line 2: a second document");
+    }
+
+    @Test
+    void onlyANumberInQuotesIsBlamedOnQuotes() {
+        var entry = new PlanFile.Entry("here", Map.of("text", "0", "fraction", 0.0, "large", 1L << 31), "EXAMPLE");
+
+        assertThatThrownBy(() -> entry.integer("text")).hasMessageContaining("a whole number without quotes;");
+        assertThatThrownBy(() -> entry.longInteger("fraction"))
+                .hasMessageContaining("a whole number without a decimal point");
+        assertThatThrownBy(() -> entry.integer("large")).hasMessageContaining("a whole number with fewer digits;");
     }
 }
