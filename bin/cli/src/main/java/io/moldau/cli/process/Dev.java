@@ -9,6 +9,7 @@ import io.moldau.config.HttpConfig;
 import io.moldau.config.RemoteConfig;
 import io.moldau.config.TopicCreationConfig;
 import io.moldau.controller.store.zookeeper.EmbeddedDirectory;
+import io.moldau.report.Untrusted;
 import io.moldau.server.BrokerLauncher;
 import io.moldau.server.BrokerLauncher.RunningBroker;
 import io.moldau.server.logging.LogSetup;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
@@ -49,6 +51,8 @@ public final class Dev implements Callable<Integer> {
     /** The offset from a broker's port to its HTTP port: 9644 for 9092. */
     private static final int TO_HTTP = 552;
 
+    private static final String HTTP_PORT = "moldau.http.port";
+
     private static final int HIGHEST_PORT = 65_535;
 
     @Option(
@@ -66,7 +70,10 @@ public final class Dev implements Callable<Integer> {
     @Option(names = "--brokers", paramLabel = "<n>", description = "How many brokers (default: 1)")
     private int brokers = 1;
 
-    @Option(names = "--override", paramLabel = "<key=value>", description = "Sets a broker key; may be repeated")
+    @Option(
+            names = "--override",
+            paramLabel = "<key=value>",
+            description = "Sets a key of every broker, and moldau.http.port of the first; may be repeated")
     private List<String> overrides = new ArrayList<>();
 
     private boolean hasHttps;
@@ -107,6 +114,9 @@ public final class Dev implements Callable<Integer> {
     StartedBrokers start() throws IOException {
         if (brokers < 1 || brokers > MAX_BROKERS) {
             throw new Failure("--brokers " + brokers + ": from 1 to " + MAX_BROKERS + " fit into one process");
+        }
+        if (brokers > 1) {
+            BrokerConfig.merged(new Properties(), overrides).forEach(this::checkShared);
         }
         secure |= login;
         Path securityFiles = Path.of(data, "security");
@@ -207,7 +217,7 @@ public final class Dev implements Callable<Integer> {
         properties.setProperty("broker.id", Integer.toString(id));
         properties.setProperty(
                 "listeners", (secure ? "SASL_SSL" : "PLAINTEXT") + "://localhost:" + (port == 0 ? 0 : port + id));
-        properties.setProperty("moldau.http.port", Integer.toString(httpPort(id)));
+        properties.setProperty(HTTP_PORT, Integer.toString(httpPort(id)));
         properties.setProperty("log.dirs", data + "/logs" + (id == 0 ? "" : "-" + id));
         properties.setProperty(TopicCreationConfig.GROW, "true");
         properties.setProperty(Feature.GROUPS.key(), "1");
@@ -245,7 +255,36 @@ public final class Dev implements Callable<Integer> {
                 "moldau.http.actions.enable",
                 Boolean.toString(http.protection().hasLogin() || !(secure || http.isExposed())));
         hasHttps = http.protection().hasTls();
-        return BrokerConfig.of(properties, overrides);
+        Map<String, String> all = BrokerConfig.merged(properties, overrides);
+        int firstHttp =
+                fixedPort(BrokerConfig.merged(new Properties(), overrides).getOrDefault(HTTP_PORT, ""));
+        if (firstHttp > 0) {
+            all.put(HTTP_PORT, Integer.toString(firstHttp + id));
+        }
+        return BrokerConfig.of(all);
+    }
+
+    /** Refuses an override with which the brokers would collide. */
+    private void checkShared(String key, String value) {
+        String override = "--override " + key + "=" + value + ": ";
+        boolean namesPort = (key.equals("listeners") || key.equals("advertised.listeners"))
+                && value.matches(".*:[1-9]\\d*\\s*(,.*)?");
+        if (namesPort
+                || key.equals("log.dirs")
+                || (key.equals("broker.id") && !value.strip().equals("-1"))) {
+            throw new Failure(override + "each of the " + brokers
+                    + " brokers needs its own; --port and --data choose their ports and directories");
+        }
+        int firstHttp = key.equals(HTTP_PORT) ? fixedPort(value) : 0;
+        if (firstHttp > 0 && port > 0 && Math.abs(firstHttp - port) < brokers) {
+            throw new Failure(override + "the brokers take " + brokers
+                    + " ports from there on, and as many from --port " + port + " on; keep the two apart");
+        }
+    }
+
+    /** 0 for a text that names no particular port. */
+    private static int fixedPort(String text) {
+        return text.strip().matches("\\d{1,5}") ? Integer.parseInt(text.strip()) : 0;
     }
 
     private int httpPort(int id) {
@@ -256,9 +295,11 @@ public final class Dev implements Callable<Integer> {
     private void announce(List<RunningBroker> running, Duration startUp) {
         PrintStream out = console.out();
         String address = running.get(0).advertised().get(0).hostAndPort();
-        String moldau = console.environment().getOrDefault("MOLDAU_COMMAND", "bin/moldau");
-        String bootstrap = address.equals("localhost:9092") ? "" : " -b " + address;
-        String options = security == null ? bootstrap : " --config " + security.clientFile();
+        String moldau = Untrusted.word(console.environment().getOrDefault("MOLDAU_COMMAND", "bin/moldau"));
+        String bootstrap = address.equals("localhost:9092") ? "" : " -b " + Untrusted.word(address);
+        String options = security == null
+                ? bootstrap
+                : " --config " + Untrusted.word(security.clientFile().toString());
         out.printf(
                 Locale.ROOT,
                 "Moldau is ready at %s after %.2f s, data in %s%n",
@@ -273,10 +314,10 @@ public final class Dev implements Callable<Integer> {
         out.println("  echo hello | " + moldau + " produce greetings" + options);
         out.println("  " + moldau + " consume greetings --from beginning" + options);
         if (tiered) {
-            out.println("  ls -R " + bucket() + " shows the records after some seconds");
+            out.println("  ls -R " + Untrusted.word(bucket().toString()) + " shows the records after some seconds");
         }
         if (security != null) {
-            out.println("  kcat -F " + security.clientFile() + " -C -t greetings");
+            out.println("  kcat -F " + Untrusted.word(security.clientFile().toString()) + " -C -t greetings");
         }
         out.println((hasHttps ? "  https://" : "  http://") + running.get(0).http() + " shows the cluster in a browser"
                 + (login && security != null ? "; " + security.login() : ""));

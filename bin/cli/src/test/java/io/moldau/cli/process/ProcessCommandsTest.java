@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 class ProcessCommandsTest {
 
@@ -246,6 +247,39 @@ class ProcessCommandsTest {
                 .isEqualTo(1);
         assertThat(started).isEmpty();
         assertThat(console.err()).contains("add --secure");
+    }
+
+    @Test
+    void severalBrokersCountTheirHttpPortsFromAnOverride() {
+        BrokerLauncher twoOfThree =
+                config -> config.brokerId() == 2 ? launcher.start(config) : new FakeBroker(config, new ArrayList<>());
+
+        console.run(c -> new Dev(c, twoOfThree), "--brokers", "3", "--data", "/d", "--override", "moldau.http.port=80");
+
+        assertThat(started.get(0).settings().getInt("moldau.http.port")).isEqualTo(82);
+    }
+
+    @Test
+    void anOverrideWithWhichBrokersWouldCollideIsNamed() {
+        for (String override :
+                List.of("moldau.http.port=9090", "log.dirs=/e", "broker.id=4", "listeners=PLAINTEXT://localhost:19")) {
+            assertThat(console.run(c -> new Dev(c, launcher), "--brokers", "3", "--data", "/d", "--override", override))
+                    .isOne();
+            assertThat(console.err()).contains("--override " + override + ": ");
+        }
+        assertThat(started).isEmpty();
+    }
+
+    @Test
+    void devQuotesTheCommandsThatItPrints() throws IOException {
+        Path data = directory.resolve("my data");
+        console.environment.put("MOLDAU_COMMAND", "/my tools/moldau");
+        Dev dev = new Dev(console.console(), config -> new FakeBroker(config, new ArrayList<>()));
+        new CommandLine(dev).parseArgs("--tiered", "--data", data.toString());
+
+        dev.start().stop();
+
+        assertThat(console.out()).contains("| '/my tools/moldau' produce", "ls -R '" + data + "/bucket' ");
     }
 
     @ParameterizedTest
