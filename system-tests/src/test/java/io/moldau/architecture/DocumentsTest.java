@@ -78,6 +78,9 @@ class DocumentsTest {
                         ? page
                         : page.resolveSibling(link.group(1)).normalize();
                 assertThat(target).as("%s in %s", link.group(), page).exists();
+                assertThat(target.toString())
+                        .as("%s: the archive has no sources", page)
+                        .doesNotContain("/src/");
                 if (link.group(2) != null) {
                     assertThat(anchors(target))
                             .as("%s in %s", link.group(), page)
