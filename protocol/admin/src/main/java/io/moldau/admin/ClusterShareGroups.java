@@ -20,6 +20,7 @@ import io.moldau.protocol.message.DescribeShareGroupOffsetsRequest;
 import io.moldau.protocol.message.DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup;
 import io.moldau.protocol.message.DescribeShareGroupOffsetsResponse;
 import io.moldau.protocol.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup;
+import io.moldau.protocol.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition;
 import io.moldau.protocol.transport.client.CoordinatorClient.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,20 +36,32 @@ import org.jspecify.annotations.Nullable;
 record ClusterShareGroups(RequestRouter router) implements ShareGroupAdmin {
     @Override
     public CompletableFuture<Map<TopicPartition, ShareOffset>> offsets(String group) {
+        return describe(group, each -> new ShareOffset(each.startOffset(), orNull(each.lag())));
+    }
+
+    @Override
+    public CompletableFuture<Map<TopicPartition, Integer>> leaderEpochs(String group) {
+        return describe(group, DescribeShareGroupOffsetsResponsePartition::leaderEpoch);
+    }
+
+    private <T> CompletableFuture<Map<TopicPartition, T>> describe(
+            String group, Function<DescribeShareGroupOffsetsResponsePartition, T> value) {
         var request =
                 new DescribeShareGroupOffsetsRequest(List.of(new DescribeShareGroupOffsetsRequestGroup(group, null)));
         return sendToCoordinator(
                         group,
                         request,
                         DescribeShareGroupOffsetsResponse.class,
-                        answer -> List.of(known(answer.groups().get(0))))
+                        answer -> List.of(known(answer.groups().get(0), value)))
                 // A share group is still listed while its feature is off, and must not fail a report on all groups.
                 .exceptionally(Futures::nothingIfUnsupported)
                 .thenApply(found -> found.isEmpty() ? Map.of() : found.get(0));
     }
 
-    private static Map<TopicPartition, ShareOffset> known(DescribeShareGroupOffsetsResponseGroup group) {
-        Map<TopicPartition, ShareOffset> offsets = new TreeMap<>();
+    private static <T> Map<TopicPartition, T> known(
+            DescribeShareGroupOffsetsResponseGroup group,
+            Function<DescribeShareGroupOffsetsResponsePartition, T> value) {
+        Map<TopicPartition, T> offsets = new TreeMap<>();
         if (group.errorCode() != ErrorCode.GROUP_ID_NOT_FOUND.code()) {
             ResponseErrors.check(group.errorCode(), group.errorMessage());
         }
@@ -56,9 +69,7 @@ record ClusterShareGroups(RequestRouter router) implements ShareGroupAdmin {
             for (var each : topic.partitions()) {
                 // An error beside a start offset means that the leader has not reported the end of its log.
                 if (each.startOffset() >= 0) {
-                    offsets.put(
-                            new TopicPartition(topic.topicName(), each.partitionIndex()),
-                            new ShareOffset(each.startOffset(), orNull(each.lag())));
+                    offsets.put(new TopicPartition(topic.topicName(), each.partitionIndex()), value.apply(each));
                 } else {
                     ResponseErrors.check(each.errorCode(), each.errorMessage());
                 }

@@ -16,6 +16,11 @@ public interface ShareGroupAdmin {
     /** The start offset and lag in each partition where the group has begun; empty for an unknown group, and while the feature {@code share.version} is off. */
     CompletableFuture<Map<TopicPartition, ShareOffset>> offsets(String group);
 
+    /** The leader epoch that is stored with the delivery state, in each partition that has one. */
+    default CompletableFuture<Map<TopicPartition, Integer>> leaderEpochs(String group) {
+        return CompletableFuture.completedFuture(Map.of());
+    }
+
     /**
      * Sets start offsets of a group without members, and creates the group if it does not exist. The group forgets all
      * deliveries in these partitions.

@@ -5,6 +5,7 @@ import io.moldau.admin.Futures;
 import io.moldau.admin.GroupDescription;
 import io.moldau.admin.GroupDescription.Epochs;
 import io.moldau.admin.GroupDescription.MemberDescription;
+import io.moldau.admin.ShareOffset;
 import io.moldau.protocol.api.MemberStatus;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.GroupReport;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The tables of {@code kafka-consumer-groups --describe}: for a classic group those of Kafka 3.9, and for a group of
- * the consumer protocol those of Kafka 4.3.
+ * the consumer protocol those of Kafka 4.3; and the tables of {@code kafka-share-groups --describe}.
  */
 record GroupTables(Admin admin, GroupDescription group, boolean isVerbose) {
 
@@ -125,16 +126,10 @@ record GroupTables(Admin admin, GroupDescription group, boolean isVerbose) {
     }
 
     Columns state() {
-        int id = group.listing().coordinator();
-        String address = Futures.await(admin.cluster()).brokers().stream()
-                .filter(broker -> broker.id() == id)
-                .map(broker -> broker.host() + ":" + broker.port())
-                .findFirst()
-                .orElse("");
         Epochs epochs = group.epochs();
         Table<GroupDescription> table = new Table<>();
         table.add("GROUP", epochs == null ? 25 : 15, row -> name());
-        table.add("COORDINATOR (ID)", 25, row -> address + "  (" + id + ")");
+        table.add("COORDINATOR (ID)", 25, row -> coordinator());
         table.add("ASSIGNMENT-STRATEGY", 20, GroupDescription::protocol);
         table.add("STATE", epochs == null ? 15 : 20, row -> row.listing().state());
         if (isVerbose && epochs != null) {
@@ -143,6 +138,62 @@ record GroupTables(Admin admin, GroupDescription group, boolean isVerbose) {
         }
         table.add("#MEMBERS", 0, row -> row.members().size());
         return table.of(List.of(group));
+    }
+
+    Columns shareOffsets(Map<TopicPartition, ShareOffset> offsets) {
+        Table<Map.Entry<TopicPartition, ShareOffset>> table = new Table<>();
+        table.add("GROUP", 15, row -> name());
+        table.add("TOPIC", 15, row -> row.getKey().topic());
+        table.add("PARTITION", 10, row -> row.getKey().partition());
+        if (isVerbose) {
+            Map<TopicPartition, Integer> epochs =
+                    Futures.await(admin.groups().shares().leaderEpochs(name()));
+            table.add(
+                    "LEADER-EPOCH",
+                    13,
+                    row -> epochs.getOrDefault(row.getKey(), -1) < 0 ? null : epochs.get(row.getKey()));
+        }
+        table.add("START-OFFSET", 13, row -> row.getValue().startOffset());
+        table.add("LAG", 0, row -> row.getValue().lag());
+        return table.of(List.copyOf(new TreeMap<>(offsets).entrySet()));
+    }
+
+    Columns shareMembers() {
+        Table<MemberDescription> table = new Table<>();
+        table.add("GROUP", 15, member -> name());
+        table.add("CONSUMER-ID", 15, MemberDescription::memberId);
+        table.add("HOST", 15, MemberDescription::host);
+        table.add("CLIENT-ID", 15, MemberDescription::clientId);
+        table.add("#PARTITIONS", 12, member -> member.assignment().size());
+        if (isVerbose) {
+            table.add("MEMBER-EPOCH", 13, member -> status(member).epoch());
+        }
+        table.add("ASSIGNMENT", 0, member -> compact(member.assignment()));
+        return table.of(group.members());
+    }
+
+    Columns shareState() {
+        Epochs epochs = group.epochs();
+        Table<GroupDescription> table = new Table<>();
+        table.add("GROUP", 15, row -> name());
+        table.add("COORDINATOR (ID)", 25, row -> coordinator());
+        table.add("STATE", 15, row -> row.listing().state());
+        if (isVerbose && epochs != null) {
+            table.add("GROUP-EPOCH", 12, row -> epochs.group());
+            table.add("ASSIGNMENT-EPOCH", 17, row -> epochs.target());
+        }
+        table.add("#MEMBERS", 0, row -> row.members().size());
+        return table.of(List.of(group));
+    }
+
+    private String coordinator() {
+        int id = group.listing().coordinator();
+        String address = Futures.await(admin.cluster()).brokers().stream()
+                .filter(broker -> broker.id() == id)
+                .map(broker -> broker.host() + ":" + broker.port())
+                .findFirst()
+                .orElse("");
+        return address + "  (" + id + ")";
     }
 
     private String name() {

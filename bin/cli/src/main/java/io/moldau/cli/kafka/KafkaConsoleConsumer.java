@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -136,7 +137,8 @@ public final class KafkaConsoleConsumer implements Callable<Integer> {
         if (partition != null && !group.equals(NO_GROUP)) {
             throw new Failure("a group assigns partitions to its members: choose either --group or --partition");
         }
-        Consumer<Incoming> printer = printer();
+        ObjIntConsumer<Incoming> formatted = MessageFormat.of(formatter, format, console);
+        Consumer<Incoming> printer = record -> formatted.accept(record, 0);
         Map<String, String> all = KafkaCommand.read(file, console);
         all.putAll(properties);
         all.put("bootstrap.servers", bootstrap);
@@ -156,14 +158,6 @@ public final class KafkaConsoleConsumer implements Callable<Integer> {
         console.out().flush();
         console.err().println("Processed a total of " + printed + " messages");
         return 0;
-    }
-
-    private Consumer<Incoming> printer() {
-        return switch (formatter.substring(formatter.lastIndexOf('.') + 1)) {
-            case "DefaultMessageFormatter" -> new MessageFormat(format, console)::print;
-            case "NoOpMessageFormatter" -> record -> {};
-            default -> throw new Failure("--formatter " + formatter + " is not supported");
-        };
     }
 
     private long readInGroup(Map<String, String> all, Consumer<Incoming> printer, Duration idleTimeout) {

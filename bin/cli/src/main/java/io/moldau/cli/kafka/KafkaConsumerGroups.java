@@ -9,14 +9,12 @@ import io.moldau.admin.PartialResult;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
-import io.moldau.protocol.api.ApiException;
 import io.moldau.report.Untrusted;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -98,7 +96,7 @@ public final class KafkaConsumerGroups extends KafkaCommand {
     private @Nullable String timeoutMs;
 
     @Mixin
-    private OffsetOptions offsetOptions = new OffsetOptions();
+    private OffsetOptions offsetOptions = new OffsetOptions(false);
 
     /** A command that writes to {@code console}. */
     public KafkaConsumerGroups(Console console, AdminFactory admins) {
@@ -134,7 +132,8 @@ public final class KafkaConsumerGroups extends KafkaCommand {
                         .toList()
                 : groups;
         if (action.delete) {
-            return delete(admin, chosen, console.out()) ? 0 : 1;
+            offsetOptions.checkForDeletion();
+            return GroupDeletion.run(admin, "consumer", chosen, Map.of(), console.out()) ? 0 : 1;
         }
         if (action.deleteOffsets) {
             if (chosen.size() != 1) {
@@ -200,36 +199,11 @@ public final class KafkaConsumerGroups extends KafkaCommand {
     }
 
     /** Whether a comma-separated list contains the value, ignoring case; a null or empty list matches everything. */
-    private static boolean isIn(@Nullable String list, String value) {
+    static boolean isIn(@Nullable String list, String value) {
         return list == null
                 || list.isEmpty()
                 || Arrays.stream(list.split(",", -1))
                         .anyMatch(each -> each.strip().equalsIgnoreCase(value));
-    }
-
-    /** Returns whether all groups were deleted. */
-    private static boolean delete(Admin admin, List<String> groups, PrintStream out) {
-        Map<String, String> failed = new TreeMap<>();
-        List<String> deleted = new ArrayList<>();
-        for (String group : groups) {
-            try {
-                Futures.await(admin.groups().delete(group));
-                deleted.add("'" + Untrusted.visible(group) + "'");
-            } catch (ApiException e) {
-                failed.put(group, ErrorNames.describe(e));
-            }
-        }
-        if (failed.isEmpty()) {
-            out.println("Deletion of requested consumer groups (" + String.join(", ", deleted) + ") was successful.");
-            return true;
-        }
-        out.println("\nError: Deletion of some consumer groups failed:");
-        failed.forEach((group, reason) ->
-                out.println("* Group '" + Untrusted.visible(group) + "' could not be deleted due to: " + reason));
-        if (!deleted.isEmpty()) {
-            out.println("\nThese consumer groups were deleted successfully: " + String.join(", ", deleted));
-        }
-        return false;
     }
 
     /** Returns whether the group exists. */

@@ -8,15 +8,17 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** How {@code kafka-console-consumer} prints a record: the fields that its properties name, in Kafka's order. */
+/** How Kafka's console consumers print a record: the fields that its properties name, in Kafka's order. */
 final class MessageFormat {
 
     private static final Set<String> KEYS = Set.of(
             "print.timestamp",
             "print.partition",
             "print.offset",
+            "print.delivery",
             "print.headers",
             "print.key",
             "print.value",
@@ -42,11 +44,26 @@ final class MessageFormat {
         this.out = console.out();
     }
 
-    void print(Incoming record) {
+    /**
+     * Prints a record with its delivery count, which is 0 outside of a share group.
+     *
+     * @throws Failure if the formatter or a property is not supported
+     */
+    static ObjIntConsumer<Incoming> of(String formatter, Map<String, String> properties, Console console) {
+        return switch (formatter.substring(formatter.lastIndexOf('.') + 1)) {
+            case "DefaultMessageFormatter" -> new MessageFormat(properties, console)::print;
+            case "NoOpMessageFormatter" -> (record, deliveries) -> {};
+            default -> throw new Failure("--formatter " + formatter + " is not supported");
+        };
+    }
+
+    private void print(Incoming record, int deliveries) {
         String separator = "";
         separator = print("print.timestamp", separator, "CreateTime:" + record.timestampMs());
         separator = print("print.partition", separator, "Partition:" + record.partition());
         separator = print("print.offset", separator, "Offset:" + record.offset());
+        separator =
+                print("print.delivery", separator, deliveries == 0 ? "Delivery:NOT_PRESENT" : "Delivery:" + deliveries);
         if (isOn("print.headers", false)) {
             out.print(separator);
             printHeaders(record);

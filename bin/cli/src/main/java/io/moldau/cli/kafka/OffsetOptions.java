@@ -24,12 +24,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
-/** The options of {@code kafka-consumer-groups --reset-offsets} and {@code --delete-offsets}. */
+/** The options of {@code --reset-offsets} and {@code --delete-offsets}, for consumer groups or for share groups. */
 final class OffsetOptions {
 
     /** Names that need no quotes in a CSV file; Kafka's tool quotes all longer ones. */
@@ -90,6 +91,19 @@ final class OffsetOptions {
     @Option(names = "--export", description = "Print them as CSV")
     private boolean export;
 
+    private final boolean isShare;
+
+    OffsetOptions(boolean isShare) {
+        this.isShare = isShare;
+    }
+
+    /** Refuses the options with which a user expects {@code --delete} to do less than it does. */
+    void checkForDeletion() {
+        if (dryRun || !topics.isEmpty()) {
+            throw new Failure("--delete deletes whole groups at once, and takes neither --topic nor --dry-run");
+        }
+    }
+
     /** Returns whether all groups could be reset. */
     boolean reset(Admin admin, List<String> groups, Console console) {
         Map<String, Map<TopicPartition, Long>> plans =
@@ -101,7 +115,12 @@ final class OffsetOptions {
             throw new Failure("choose either --execute or --dry-run");
         }
         ResetTarget chosen = plans == null ? chosen() : null;
-        Columns columns = new Columns(new int[] {30, 30, 10, 15}, "GROUP", "TOPIC", "PARTITION", "NEW-OFFSET");
+        Columns columns = new Columns(
+                isShare ? new int[] {15, 15, 10, 0} : new int[] {30, 30, 10, 15},
+                "GROUP",
+                "TOPIC",
+                "PARTITION",
+                "NEW-OFFSET");
         boolean isDone = true;
         for (String group : groups) {
             List<NewOffset> offsets;
@@ -138,26 +157,25 @@ final class OffsetOptions {
     private List<NewOffset> reset(
             Admin admin, String group, @Nullable ResetTarget chosen, Map<TopicPartition, Long> planned) {
         GroupListing listing = Futures.await(admin.groups().describe(group)).listing();
-        if (listing.isShare()) {
+        if (listing.isShare() && !isShare) {
             throw new Failure("Group '" + group + "' is a share group: use moldau group reset.");
         }
         String state = listing.state();
         if (!state.equals("Empty") && !state.equals("Dead")) {
-            throw new Failure("Assignments can only be reset if the group '" + group
-                    + "' is inactive, but the current state is " + state + ".");
+            throw new Failure(
+                    listing.isShare()
+                            ? "Share group '" + group + "' is not empty."
+                            : "Assignments can only be reset if the group '" + group
+                                    + "' is inactive, but the current state is " + state + ".");
         }
         if (chosen == null && planned.isEmpty()) {
             throw new Failure("No reset plan for group " + group + " found");
         }
-        OffsetReset reset = chosen != null
-                ? OffsetReset.plan(admin, group, topics, chosen)
-                : OffsetReset.plan(
-                        admin,
-                        group,
-                        planned.keySet().stream()
-                                .map(each -> each.topic() + ":" + each.partition())
-                                .toList(),
-                        new ResetTarget.Chosen(planned));
+        List<String> partitions = chosen != null ? topics : PartitionChoice.texts(planned.keySet());
+        ResetTarget to = chosen != null ? chosen : new ResetTarget.Chosen(planned);
+        OffsetReset reset = isShare
+                ? OffsetReset.planShare(admin, group, partitions, to)
+                : OffsetReset.plan(admin, group, partitions, to);
         if (execute) {
             reset.commit(admin);
         }
@@ -172,6 +190,8 @@ final class OffsetOptions {
     boolean delete(Admin admin, String group, PrintStream out) {
         if (topics.isEmpty()) {
             throw new Failure("--delete-offsets needs --topic");
+        } else if (isShare) {
+            return deleteOfShareGroup(admin, group, out);
         }
         List<TopicPartition> partitions = topics.stream()
                 .flatMap(topic -> PartitionChoice.parse(topic).find(admin).stream())
@@ -197,6 +217,24 @@ final class OffsetOptions {
             ApiException reason = refused.get(each);
             columns.row(
                     each.topic(), each.partition(), reason == null ? "Successful" : "Error: :" + reason.getMessage());
+        }
+        out.println();
+        columns.print(out);
+        return refused.isEmpty();
+    }
+
+    private boolean deleteOfShareGroup(Admin admin, String group, PrintStream out) {
+        Map<String, ApiException> refused = new TreeMap<>();
+        try {
+            refused.putAll(Futures.await(admin.groups().shares().deleteOffsets(group, topics)));
+        } catch (ApiException e) {
+            out.println("\nError: " + Untrusted.visible(String.valueOf(e.getMessage())));
+            topics.forEach(topic -> refused.put(topic, e));
+        }
+        Columns columns = new Columns(new int[] {15, 0}, "TOPIC", "STATUS");
+        for (String topic : new TreeSet<>(topics)) {
+            ApiException reason = refused.get(topic);
+            columns.row(topic, reason == null ? "Successful" : "Error: " + reason.getMessage());
         }
         out.println();
         columns.print(out);

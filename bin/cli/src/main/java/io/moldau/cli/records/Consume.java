@@ -9,6 +9,7 @@ import io.moldau.cli.common.Failure;
 import io.moldau.cli.common.FormatOption;
 import io.moldau.config.KeyTable;
 import io.moldau.config.Units;
+import io.moldau.consumer.AcknowledgeType;
 import io.moldau.report.TopicFinder;
 import io.moldau.report.records.RecordReader;
 import io.moldau.report.records.StartPosition;
@@ -42,8 +43,6 @@ import picocli.CommandLine.TypeConversionException;
             "With --share it takes records from a queue, and accepts what it has printed."
         })
 public final class Consume extends ClusterCommand {
-
-    private static final int USUAL_POLL_RECORDS = 500;
 
     @Parameters(paramLabel = "<topic>", arity = "1..*", description = "Topics to read; several only with --group")
     private List<String> topics = new ArrayList<>();
@@ -132,7 +131,12 @@ public final class Consume extends ClusterCommand {
     /** A command that prints to {@code console}. */
     public Consume(
             Console console, AdminFactory admins, RecordReader.Factory readers, GroupReader.Factory groupReaders) {
-        this(console, admins, readers, groupReaders, all -> new ShareConsumerReader(all, console.err()));
+        this(
+                console,
+                admins,
+                readers,
+                groupReaders,
+                all -> new ShareConsumerReader(all, AcknowledgeType.ACCEPT, console.err()));
     }
 
     Consume(
@@ -219,13 +223,7 @@ public final class Consume extends ClusterCommand {
         }
         Map<String, String> all = consumerProperties();
         all.put("group.id", group);
-        // Only records that were printed are accepted.
-        all.put("share.acknowledgement.mode", "explicit");
-        if (max != Long.MAX_VALUE) {
-            // A record that is locked and not printed has used up one of its deliveries.
-            all.putIfAbsent("share.acquire.mode", "record_limit");
-            all.putIfAbsent("max.poll.records", Long.toString(Math.max(1, Math.min(max, USUAL_POLL_RECORDS))));
-        }
+        ShareConsumerReader.configure(all, max);
         requireTopics();
         GroupReader reader = shareReaders.apply(all);
         reader.subscribe(topics);

@@ -31,6 +31,11 @@ public interface GroupReader extends AutoCloseable {
     /** Commits the offsets after these records; does nothing if the group is rebalancing. */
     void commit(List<Incoming> done);
 
+    /** How often a share group has delivered a record of the last poll, from 1; 0 in other groups. */
+    default int deliveryCount(Incoming record) {
+        return 0;
+    }
+
     /** Interrupts a poll. Any thread. */
     void wakeup();
 

@@ -19,19 +19,45 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
-/** A {@link GroupReader} in a share group: a commit accepts records, and closing releases all others. */
-final class ShareConsumerReader implements GroupReader {
+/** A {@link GroupReader} in a share group: a commit acknowledges records, and closing releases all others. */
+public final class ShareConsumerReader implements GroupReader {
+    private static final int USUAL_POLL_RECORDS = 500;
+
+    private final AcknowledgeType answer;
     private final ShareConsumer<byte[], byte[]> consumer;
     private final Duration timeout;
     private final PrintStream err;
     private final IdentityHashMap<Incoming, ShareRecord<byte[], byte[]>> polled = new IdentityHashMap<>();
 
-    /** @param err learns of accepted records that may come again */
-    ShareConsumerReader(Map<String, String> properties, PrintStream err) {
+    /**
+     * Opens a consumer, which {@link #close} closes.
+     *
+     * @param properties after {@link #configure}
+     * @param answer for each committed record
+     * @param err learns of acknowledged records that may come again
+     */
+    public ShareConsumerReader(Map<String, String> properties, AcknowledgeType answer, PrintStream err) {
+        this.answer = answer;
         ShareConsumerConfig config = ShareConsumerConfig.of(properties);
         this.consumer = ShareConsumers.open(config, Deserializers.bytes(), Deserializers.bytes());
         this.timeout = Duration.ofMillis(config.consumer().apiTimeoutMs());
         this.err = err;
+    }
+
+    /** Adds the properties of a reader that prints at most {@code max} records; the highest long for no limit. */
+    public static void configure(Map<String, String> properties, long max) {
+        // Only records that were printed are acknowledged.
+        properties.put("share.acknowledgement.mode", "explicit");
+        if (max != Long.MAX_VALUE) {
+            // A record that is locked and not printed has used up one of its deliveries.
+            properties.putIfAbsent("share.acquire.mode", "record_limit");
+            properties.putIfAbsent("max.poll.records", Long.toString(Math.max(1, Math.min(max, USUAL_POLL_RECORDS))));
+        }
+    }
+
+    @Override
+    public int deliveryCount(Incoming record) {
+        return Objects.requireNonNull(polled.get(record)).deliveryCount();
     }
 
     @Override
@@ -68,8 +94,7 @@ final class ShareConsumerReader implements GroupReader {
 
     @Override
     public void commit(List<Incoming> done) {
-        done.forEach(
-                record -> consumer.acknowledge(Objects.requireNonNull(polled.get(record)), AcknowledgeType.ACCEPT));
+        done.forEach(record -> consumer.acknowledge(Objects.requireNonNull(polled.get(record)), answer));
         GroupConsumerReader.uninterrupted(() -> consumer.commitSync(timeout)).forEach((partition, error) -> {
             if (error != ErrorCode.NONE) {
                 err.println("warning: printed records of " + partition + " may be delivered again: " + error.message());

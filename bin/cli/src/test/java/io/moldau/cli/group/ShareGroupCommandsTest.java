@@ -11,6 +11,7 @@ import io.moldau.cli.FakeConsole;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.kafka.KafkaConsumerGroups;
+import io.moldau.cli.kafka.KafkaShareGroups;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.GroupFinder;
 import io.moldau.report.GroupLag;
@@ -163,6 +164,58 @@ class ShareGroupCommandsTest {
     void aListedShareGroupThatCannotBeDescribedIsNoTypo() {
         assertThat(GroupFinder.missing(admin, "idle")).hasMessageContaining("share.version is off");
         assertThat(GroupFinder.missing(admin, "idl")).hasMessageEndingWith("did you mean idle?");
+    }
+
+    @Test
+    void kafkasToolForShareGroupsListsAndDescribesThem() {
+        for (String line : List.of(
+                "--list",
+                "--list --state empty",
+                "--describe --group idle",
+                "--describe --group workers --members",
+                "--describe --group workers --state --verbose")) {
+            assertThat(shareTool(line)).as(line).isZero();
+        }
+        assertThat(shareTool("--describe --group readers --group none")).isOne();
+
+        assertThat(words())
+                .containsSubsequence(
+                        "idle",
+                        "workers",
+                        "GROUP STATE",
+                        "idle Empty",
+                        "GROUP TOPIC PARTITION START-OFFSET LAG",
+                        "idle jobs 0 3 2",
+                        "workers m-1 /10.0.0.1 slow\\x1b 4 jobs:0,1,2,3",
+                        "GROUP COORDINATOR (ID) STATE GROUP-EPOCH ASSIGNMENT-EPOCH #MEMBERS",
+                        "Error: Group 'readers' is not a share group.",
+                        "Error: Share group 'none' does not exist.")
+                .doesNotContain("readers", "workers Stable");
+    }
+
+    @Test
+    void kafkasToolForShareGroupsChangesNoOtherGroup() {
+        assertThat(
+                        shareTool(
+                                "--reset-offsets --group new --group readers --group workers --topic jobs:1 --to-latest --execute"))
+                .isOne();
+        assertThat(admin.groups.shares().offsets("new").join()).isEqualTo(Map.of(jobs(1), new ShareOffset(5, null)));
+        assertThat(shareTool("--delete-offsets --group new --topic jobs")).isZero();
+        assertThat(admin.groups.shares().offsets("new").join()).isEmpty();
+        assertThat(shareTool("--delete --group idle --topic jobs")).isOne();
+        assertThat(run(KafkaConsumerGroups::new, "--delete", "--group", "readers", "--topic", "jobs"))
+                .isOne();
+        assertThat(admin.groups.has("idle")).isTrue();
+        assertThat(shareTool("--delete --group idle --group readers")).isOne();
+
+        assertThat(admin.groups.has("idle")).isFalse();
+        assertThat(admin.groups.has("readers")).isTrue();
+        assertThat(admin.groups.offsets("readers")).isEqualTo(Map.of(jobs(0), 4L));
+        assertThat(words()).contains("Error: Share group 'workers' is not empty.", "jobs Successful");
+    }
+
+    private int shareTool(String line) {
+        return run(KafkaShareGroups::new, line.split(" ", -1));
     }
 
     private static TopicPartition jobs(int partition) {

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
+import io.moldau.cli.kafka.KafkaConsoleShareConsumer;
+import io.moldau.consumer.AcknowledgeType;
 import io.moldau.report.records.Header;
 import io.moldau.report.records.RecordReader.Incoming;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -233,6 +236,27 @@ class ConsumeTest {
         }
         assertThat(console.err().lines().filter(line -> line.contains("not work with --share")))
                 .hasSize(5);
+    }
+
+    @Test
+    void kafkasShareConsumerGivesItsAnswerToWhatItPrints() {
+        var first = new Incoming("t", 0, 0, 7, null, "v".getBytes(UTF_8), List.of());
+        shareGroup.polls.add(List.of(first, new Incoming("t", 0, 1, 7, null, null, List.of())));
+        List<AcknowledgeType> answers = new ArrayList<>();
+
+        int code = console.run(
+                c -> new KafkaConsoleShareConsumer(c, (all, answer) -> {
+                    answers.add(answer);
+                    return shareGroup.open(all);
+                }),
+                "--bootstrap-server b:1 --topic t --release --max-messages 1 --property print.offset=true"
+                        .split(" ", -1));
+
+        assertThat(code).isZero();
+        assertThat(console.out().lines()).containsExactly("Offset:0\tv");
+        assertThat(answers).containsExactly(AcknowledgeType.RELEASE);
+        assertThat(shareGroup.committed).containsExactly(first);
+        assertThat(shareGroup.properties).containsEntry("group.id", "console-share-consumer");
     }
 
     private int run(String... arguments) {
