@@ -3,6 +3,7 @@ package io.moldau.broker;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.records.AlterReplicaLogDirsHandler;
 import io.moldau.broker.api.records.DescribeLogDirsHandler;
+import io.moldau.broker.control.LeaderLogReads;
 import io.moldau.broker.control.TopicFactReads;
 import io.moldau.broker.inspect.relations.Source;
 import io.moldau.broker.inspect.snapshot.DiskGrowth;
@@ -47,6 +48,7 @@ final class LogGraph implements Part {
     private final LogStore store;
     private final LogDirNotifier notifier;
     private final Witness witness;
+    private final LeaderLogReads leaders;
     private final Replicas replicas;
 
     LogGraph(BrokerContext broker, ConfigFeed feed, VerifiedStore verified, Partitions partitions) {
@@ -81,12 +83,14 @@ final class LogGraph implements Part {
         var unconfirmed = new UnconfirmedTopics(verified, loop, facts, configs.stored(), store);
         this.witness =
                 new Witness(broker.id(), broker.clusterId(), ports, verified, configs.stored(), unconfirmed, store);
+        this.leaders = new LeaderLogReads(broker.id(), verified, broker.dialer(), broker::address, ports.random());
         this.replicas = new Replicas(
                 store,
                 partitions,
                 new TopicConfigReads(feed, topics, unconfirmed),
                 topics::of,
                 facts,
+                leaders,
                 witness::onLogAhead,
                 ports.alarms(),
                 loop);
@@ -158,6 +162,7 @@ final class LogGraph implements Part {
     /** Stops the replicas, then flushes every log and marks it clean. */
     void close(Runnable closed) {
         witness.stop();
+        leaders.close();
         replicas.shutDown(() -> store.close(closed));
     }
 

@@ -43,6 +43,9 @@ public final class FollowerLog {
     /** The leader epoch in which this replica follows. */
     private int followedEpoch;
 
+    /** Of an unclean election that this log may have missed, or −1. */
+    private int uncleanEpoch = -1;
+
     /** Whether a reassignment adds this replica. */
     private boolean isAdded;
 
@@ -129,6 +132,8 @@ public final class FollowerLog {
         followedEpoch = assigned.leaderEpoch();
         isAdded = assigned.adding().contains(ports.brokerId());
         wasInSync = assigned.isr().contains(ports.brokerId());
+        // A member of the ISR has caught up with the leader of that election, or with a later one.
+        uncleanEpoch = wasInSync ? -1 : assigned.uncleanEpoch();
         leaderStart.onNewLeader(wasInSync);
         if (log.epochs().latestEpoch() < 0) {
             truncateToHighWatermark();
@@ -237,7 +242,9 @@ public final class FollowerLog {
 
     /** Removes the records from {@code offset} on, where the leader's log ends or diverges. */
     public void truncateTo(long offset) {
-        truncate(Proof.againstTruncation(log, offset, uncomparedEnd), () -> log.truncateTo(offset, nowMs()));
+        truncate(
+                Proof.againstTruncation(log, offset, uncomparedEnd, uncleanEpoch),
+                () -> log.truncateTo(offset, nowMs()));
     }
 
     /** Notes where the leader's log starts, and how far orders explain that; −1 for what the leader does not say. */

@@ -14,6 +14,7 @@ import java.util.List;
  * @param partitionEpoch the version of the partition's state in the metadata store
  * @param adding the replicas that a reassignment adds
  * @param unclean whether the leader was elected from outside the ISR
+ * @param uncleanEpoch the last leader epoch whose leader may have lacked acknowledged records, or −1 if none is known
  */
 public record PartitionState(
         int leader,
@@ -22,7 +23,12 @@ public record PartitionState(
         List<Integer> isr,
         List<Integer> replicas,
         List<Integer> adding,
-        boolean unclean) {
+        boolean unclean,
+        int uncleanEpoch) {
+
+    public PartitionState {
+        uncleanEpoch = unclean ? leaderEpoch : uncleanEpoch;
+    }
 
     /** After a clean election. */
     public PartitionState(
@@ -32,7 +38,7 @@ public record PartitionState(
             List<Integer> isr,
             List<Integer> replicas,
             List<Integer> adding) {
-        this(leader, leaderEpoch, partitionEpoch, isr, replicas, adding, false);
+        this(leader, leaderEpoch, partitionEpoch, isr, replicas, adding, false, -1);
     }
 
     static PartitionState of(LeaderAndIsrPartitionState state) {
@@ -43,7 +49,8 @@ public record PartitionState(
                 state.isr(),
                 state.replicas(),
                 state.addingReplicas(),
-                state.leaderRecoveryState() == LeaderRecoveryState.RECOVERING.id());
+                state.leaderRecoveryState() == LeaderRecoveryState.RECOVERING.id(),
+                state.uncleanEpoch());
     }
 
     /**
@@ -64,7 +71,7 @@ public record PartitionState(
 
     /** For a leader that has turned out to lack records. */
     PartitionState asUnclean() {
-        return new PartitionState(leader, leaderEpoch, partitionEpoch, isr, replicas, adding, true);
+        return new PartitionState(leader, leaderEpoch, partitionEpoch, isr, replicas, adding, true, uncleanEpoch);
     }
 
     Leader asLeader() {

@@ -8,9 +8,9 @@ import io.moldau.protocol.wire.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rule by which a replica gives up records: only on proof that is newer than what its log knows. Without proof the
- * log is set aside, whole. Every removal of a log and every truncation asks here; retention and compaction wait for
- * {@link Log#mayRemoveRecords}. The methods change nothing, and run on the loop of the log.
+ * The rule by which a replica gives up records: on a user's stored order, or when the leader has shown the same
+ * records. Otherwise the log is set aside, whole. Every removal of a log and every truncation asks here; retention and
+ * compaction wait for {@link Log#mayRemoveRecords}. The methods change nothing, and run on the loop of the log.
  *
  * <p>That the store is this cluster's, and no older than this broker's disks, is established before: a topic is
  * {@link io.moldau.config.TopicConfig#isUnconfirmed unconfirmed} otherwise.
@@ -31,14 +31,14 @@ final class Proof {
     }
 
     /**
-     * What becomes of the log of a replica that is not {@link #isWanted wanted}.
+     * What becomes of the log of a replica that is not {@link #isWanted wanted}; null if a {@link LogComparison} decides.
      *
      * @param log null if it could not be opened
      * @param leaderEpoch the partition's, as the controller states it; negative if it does not
      * @param hadRole whether the replica has led or followed since this broker started. A log has no id then only under
      *     a controller that sends none, and has served as the topic's
      */
-    static Disposal ofRemoval(@Nullable Log log, TopicFacts topic, int leaderEpoch, boolean hadRole) {
+    static @Nullable Disposal ofRemoval(@Nullable Log log, TopicFacts topic, int leaderEpoch, boolean hadRole) {
         if (log == null) {
             return Disposal.setAside("the controller removed the replica, and its log could not be opened");
         }
@@ -51,8 +51,10 @@ final class Proof {
             return ofOtherTopic(log, topic.id());
         } else if (log.config().isUnconfirmed()) {
             return Disposal.setAside("the controller removed the replica " + UNCONFIRMED);
-        } else if (topic.deleting() || leaderEpoch > log.epochs().latestEpoch()) {
+        } else if (topic.deleting()) {
             return Disposal.DELETE;
+        } else if (leaderEpoch > log.epochs().latestEpoch()) {
+            return log.sizeInBytes() == 0 ? Disposal.DELETE : null;
         }
         return Disposal.setAside("the replica was removed in leader epoch %d, but the log has reached epoch %d"
                 .formatted(leaderEpoch, log.epochs().latestEpoch()));
@@ -84,20 +86,25 @@ final class Proof {
 
     /**
      * Why a follower must not truncate its log at an offset, or null if it may. Records below the high watermark are
-     * acknowledged; only a topic that allows unclean elections has agreed to lose them.
+     * acknowledged; those above it may be, since a replica learns and stores it late. Only leaders that all came from
+     * the ISR show, by lacking a record, that it was not.
      *
      * @param uncomparedEnd the end of the records that the replica had at its start, until it agrees with a leader
+     * @param uncleanEpoch see {@link PartitionState#uncleanEpoch}
      */
-    static @Nullable String againstTruncation(Log log, long offset, long uncomparedEnd) {
+    static @Nullable String againstTruncation(Log log, long offset, long uncomparedEnd, int uncleanEpoch) {
         long from = Math.max(offset, log.localStartOffset());
         boolean unconfirmed = log.config().isUnconfirmed();
-        if (from < log.highWatermark() && (unconfirmed || !log.config().uncleanLeaderElection())) {
+        if (from < log.highWatermark()) {
             return "the leader's log does not show the acknowledged records from offset %d to %d"
                     .formatted(from, log.highWatermark() - 1);
         } else if (from < Math.min(uncomparedEnd, log.endOffset()) && unconfirmed) {
             return "the leader lacked the records from offset " + from + " on " + UNCONFIRMED;
         } else if (from < Math.min(uncomparedEnd, log.endOffset()) && log.dir().wasAbsent()) {
             return "the leader was elected without this log, and lacks its records from offset " + from + " on";
+        } else if (from < log.endOffset() && uncleanEpoch > log.epochs().epochFor(from)) {
+            return "after an unclean election the leader lacks the records from offset %d to %d, which may be acknowledged"
+                    .formatted(from, log.endOffset() - 1);
         }
         return null;
     }

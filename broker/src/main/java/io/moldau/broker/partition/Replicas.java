@@ -6,6 +6,7 @@ import io.moldau.broker.log.directory.PartitionDirectory;
 import io.moldau.broker.log.store.Disposal;
 import io.moldau.broker.log.store.LogStore;
 import io.moldau.broker.log.store.ReplicaStatus;
+import io.moldau.broker.partition.Departures.Departure;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
@@ -85,6 +86,7 @@ public final class Replicas {
     private final RefusedReplicas withoutLog;
     private final RefusedReplicas contradicted;
     private final LostLogs lostLogs;
+    private final Departures departures;
 
     /** The changes that wait for the one under way; each runs its argument when it ends. */
     private final Queue<Consumer<Runnable>> turns = new ArrayDeque<>();
@@ -112,6 +114,7 @@ public final class Replicas {
             BiConsumer<String, Consumer<TopicConfig>> topicConfigs,
             Function<String, TopicConfig> currentConfigs,
             TopicFacts.Source facts,
+            LeaderLog.Source leaders,
             Runnable onLogAhead,
             Alarms alarms,
             Loop loop) {
@@ -138,6 +141,7 @@ public final class Replicas {
                 "%s: not copied, because the leader's epochs contradict the records that it has sent",
                 "Elect another leader, or stop the leader, delete leader-epoch-checkpoint of the partition and start it.");
         this.lostLogs = new LostLogs(store, alarms, loop);
+        this.departures = new Departures(partitions, leaders, loop, () -> inTurn(this::endDepartures));
         this.store = store;
         this.partitions = partitions;
         this.topicConfigs = topicConfigs;
@@ -206,6 +210,7 @@ public final class Replicas {
     public void shutDown(Runnable done) {
         stopped = true;
         lostLogs.stop();
+        departures.stop();
         List<PartitionShard> shards = partitions.shards();
         Gather.each(
                 loop,
@@ -471,7 +476,8 @@ public final class Replicas {
      * Applies StopReplica of a valid controller: the replicas stop serving, and with {@code deletePartition} their logs
      * are deleted or set aside.
      *
-     * @param reply receives the response on this loop, when a partition of the same name could be created again
+     * @param reply receives the response on this loop, when a partition of the same name could be created again.
+     *     The log of a partition that lives on elsewhere goes later: see {@link Departures}
      */
     public void stop(StopReplicaRequest request, Consumer<StopReplicaResponse> reply) {
         List<Stop> stops = new ArrayList<>();
@@ -513,6 +519,45 @@ public final class Replicas {
                         ? hadRole -> Proof.ofRemoval(log, factsOf(partition, topics), stop.leaderEpoch(), hadRole)
                         : null,
                 done);
+    }
+
+    /** Reads the store again: the topic may have been deleted, or the partition have come back. */
+    private void endDepartures(Runnable end) {
+        List<Departure> compared = departures.takeCompared();
+        withFacts(
+                compared.stream().map(departure -> departure.replica.id()),
+                topics -> Gather.each(
+                        loop,
+                        compared,
+                        (departure, done) -> endDeparture(departure, factsOf(departure.replica.id(), topics), done),
+                        (List<ErrorCode> errors) -> end.run()));
+    }
+
+    private void endDeparture(Departure departure, TopicFacts topic, Consumer<ErrorCode> done) {
+        Partition replica = departure.replica;
+        PartitionShard shard = partitions.shardOf(replica.id());
+        Disposal compared = departure.verdict;
+        shard.loop().execute(() -> {
+            boolean isOver = shard.find(replica.id()) != replica
+                    || replica.role().leaderEpoch() != departure.roleEpoch
+                    || Proof.isWanted(topic, replica.id().partition(), partitions.brokerId());
+            Disposal stored = isOver ? null : Proof.ofRemoval(replica.log(), topic, departure.leaderEpoch, true);
+            // A topic that is gone takes nothing from what its leader has just shown.
+            Disposal verdict = stored == null || (topic.node() == null && compared != null) ? compared : stored;
+            if (!isOver && verdict != null) {
+                shard.remove(replica);
+                loop.execute(() -> dispose(replica.id(), verdict, done));
+                return;
+            }
+            loop.execute(() -> {
+                if (isOver) {
+                    departures.forget(replica.id());
+                } else {
+                    departures.compare(departure);
+                }
+                done.accept(ErrorCode.NONE);
+            });
+        });
     }
 
     /**
@@ -629,13 +674,14 @@ public final class Replicas {
     /**
      * Any thread may call.
      *
-     * @param disposal asked on the loop of the log, with whether the replica has had a role; null if the log stays in use
+     * @param disposal asked on the loop of the log, with whether the replica has had a role, and answers null
+     *     to have the log compared with the leader's; null if the log stays in use
      * @param done runs on this loop
      */
     private void remove(
             TopicPartition id,
             int leaderEpoch,
-            @Nullable Function<Boolean, Disposal> disposal,
+            @Nullable Function<Boolean, @Nullable Disposal> disposal,
             Consumer<ErrorCode> done) {
         PartitionShard shard = partitions.shardOf(id);
         shard.loop().execute(() -> {
@@ -650,19 +696,39 @@ public final class Replicas {
                 }
                 loop.execute(() -> done.accept(ErrorCode.NONE));
             } else {
-                if (partition != null) {
-                    shard.remove(partition);
-                }
                 Disposal verdict =
                         disposal.apply(partition != null && partition.role().leaderEpoch() >= 0);
+                if (verdict == null) {
+                    depart(partition, leaderEpoch, done);
+                    return;
+                } else if (partition != null) {
+                    shard.remove(partition);
+                }
                 loop.execute(() -> dispose(id, verdict, done));
             }
+        });
+    }
+
+    /** On the loop of the replica. A log without one, or in a failed directory, waits for the next start. */
+    private void depart(@Nullable Partition replica, int leaderEpoch, Consumer<ErrorCode> done) {
+        if (replica != null) {
+            replica.becomeUnassigned();
+            replica.log().hold(true);
+        }
+        Departure departure =
+                replica == null || !replica.log().dir().isOnline() ? null : new Departure(replica, leaderEpoch);
+        loop.execute(() -> {
+            if (departure != null && !stopped) {
+                departures.add(departure);
+            }
+            done.accept(departure == null ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.NONE);
         });
     }
 
     private void dispose(TopicPartition id, Disposal disposal, Consumer<ErrorCode> done) {
         Stream.of(ofOtherTopics, ahead, withoutLog, contradicted).forEach(refused -> refused.set(id, false));
         lostLogs.forget(id);
+        departures.forget(id);
         copiedAgainIn.remove(id);
         store.delete(
                 id, disposal, error -> done.accept(error == null ? ErrorCode.NONE : ErrorCode.KAFKA_STORAGE_ERROR));

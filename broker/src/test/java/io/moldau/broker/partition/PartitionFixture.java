@@ -101,6 +101,10 @@ public final class PartitionFixture {
     @Nullable
     TopicFacts stored;
 
+    /** The leader of every partition that has left this broker. */
+    @Nullable
+    LeaderLog leader;
+
     /** How often a log has shown that the store has gone back in time. */
     int logsAhead;
 
@@ -181,6 +185,7 @@ public final class PartitionFixture {
                 topic -> topicConfig(),
                 (topics, done) -> done.accept(topics.stream()
                         .collect(Collectors.toMap(topic -> topic, topic -> stored == null ? implied : stored))),
+                (partition, owner, done) -> owner.execute(() -> done.accept(leader)),
                 () -> logsAhead++,
                 alarms,
                 controllerLoop);

@@ -10,6 +10,8 @@ import io.moldau.broker.log.Batches;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.StrayNote;
+import io.moldau.broker.partition.LeaderLog.Batch;
+import io.moldau.broker.partition.LeaderLog.Bounds;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.wire.Uuid;
@@ -17,6 +19,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -74,10 +77,94 @@ class ProofTest {
         assertDeleted();
     }
 
+    private record Leader(Bounds offsets, List<Batch> batches, int uncleanEpoch) implements LeaderLog {
+        @Override
+        public CompletableFuture<Bounds> bounds() {
+            return CompletableFuture.completedFuture(offsets);
+        }
+
+        @Override
+        public CompletableFuture<List<Batch>> read(long offset, int maxBytes) {
+            return CompletableFuture.completedFuture(batches.stream()
+                    .filter(batch -> batch.lastOffset() >= offset)
+                    .limit(1)
+                    .toList());
+        }
+
+        @Override
+        public CompletableFuture<Boolean> hasEpochUpTo(int epoch, long end) {
+            return CompletableFuture.completedFuture(uncleanEpoch < 0);
+        }
+    }
+
+    private static final Batch SAME = new Batch(0, 2, 4, Batches.of(3, 1).crc(), false);
+
+    private void moveTo(Bounds bounds, int uncleanEpoch, Batch... batches) {
+        fixture.leader = new Leader(bounds, List.of(batches), uncleanEpoch);
+        fixture.describe(ZERO, 6, 2, List.of(2));
+    }
+
     @Test
-    void aMoveInALaterEpochIsProof() throws IOException {
+    void aMovedLogStaysInPlaceUntilALeaderShowsItsRecords() throws IOException {
         fixture.describe(ZERO, 5, 2, List.of(2));
+        fixture.scheduler.advance(60_000);
+        assertThat(fixture.find(ZERO).log().endOffset()).isEqualTo(3);
+
+        fixture.leader = new Leader(new Bounds(0, 0, 3), List.of(SAME), 5);
+        fixture.scheduler.advance(10_000);
         assertDeleted();
+    }
+
+    @Test
+    void aPartitionThatComesBackKeepsItsLog() {
+        fixture.describe(ZERO, 5, 2, List.of(2));
+        fixture.follow(ZERO, TOPIC_ID, 6, 2, List.of(2), BOTH);
+        fixture.leader = new Leader(new Bounds(0, 0, 3), List.of(SAME), -1);
+        fixture.scheduler.advance(10_000);
+        assertThat(fixture.find(ZERO).log().endOffset()).isEqualTo(3);
+    }
+
+    @Test
+    void equalOffsetsAndEpochsWithOtherContentAreNone() throws Exception {
+        moveTo(new Bounds(0, 0, 3), -1, new Batch(0, 2, 4, SAME.crc() + 1, false));
+        assertSetAside("other records or none at offset 0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-1, 0, 3})
+    void aLaterStartOfTheLeaderIsProofOnlyWithAnOrder(long ordered) throws IOException {
+        fixture.with("retention.ms", -1).restart();
+        moveTo(new Bounds(3, ordered, 9), -1);
+        assertThat(fixture.disk.exists("topic-0")).isFalse();
+        assertThat(strays()).hasSize(ordered == 3 ? 0 : 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 4, 5})
+    void aMovedLogKeepsItsUnreplicatedEndOnlyAfterAnUncleanElection(int uncleanEpoch) throws IOException {
+        fixture.follow(ZERO, TOPIC_ID, 4, BROKER, BOTH, BOTH);
+        fixture.append(ZERO, Batches.of(2, 1), 1, 0);
+        moveTo(new Bounds(0, 0, 9), uncleanEpoch, SAME, new Batch(3, 8, 5, 0, false));
+        assertThat(fixture.disk.exists("topic-0")).isFalse();
+        assertThat(strays()).hasSize(uncleanEpoch == 5 ? 1 : 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLargeLogShowsAHoleInTheLeaders(boolean hole) throws IOException {
+        fixture.follow(ZERO, TOPIC_ID, 4, BROKER, ALONE, ALONE);
+        List<Batch> batches = new ArrayList<>(List.of(SAME));
+        for (int offset = 3; offset < 200; offset++) {
+            var batch = Batches.ofSize(10_000, 1);
+            fixture.append(ZERO, batch, 1, 0);
+            if (!hole || offset < 60 || offset > 140) {
+                batches.add(new Batch(offset, offset, 4, batch.crc(), false));
+            }
+        }
+        assertThat(fixture.find(ZERO).log().sizeInBytes()).isGreaterThan(1 << 20);
+        moveTo(new Bounds(0, 0, 200), -1, batches.toArray(Batch[]::new));
+        assertThat(fixture.disk.exists("topic-0")).isFalse();
+        assertThat(strays()).hasSize(hole ? 1 : 0);
     }
 
     @Test
@@ -213,11 +300,11 @@ class ProofTest {
     }
 
     @Test
-    void aTopicThatAllowsUncleanElectionsIsTruncated() throws IOException {
+    void aTopicThatAllowsUncleanElectionsKeepsItsRecordsToo() throws Exception {
         fixture.with("unclean.leader.election.enable", true).restart();
         truncateTo(0);
 
-        assertThat(strays()).isEmpty();
+        assertSetAside("acknowledged records from offset 0 to 2");
         assertThat(fixture.find(ZERO).log().endOffset()).isZero();
     }
 

@@ -358,10 +358,9 @@ class ReplicaFetcherTest {
      */
     @Test
     void aReplicaFetchesNothingWhileItsTruncationIsWritten() {
-        follower.with("unclean.leader.election.enable", true); // the leader lacks a record below the high watermark
         follow(ZERO, TOPIC_ID, 1);
         answer(SESSION, records(ZERO, 0, 1, 1));
-        answer(SESSION, records(ZERO, 1, 1, 1));
+        answer(SESSION, data(ZERO).records(batch(1, 1, 1)).highWatermark(1).build());
         follow(ZERO, TOPIC_ID, 2);
         scheduler.advance(20);
         scheduler.delayBackground(3_000);

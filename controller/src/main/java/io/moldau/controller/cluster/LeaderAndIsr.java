@@ -15,6 +15,8 @@ import java.util.stream.Stream;
  * @param controllerEpoch of the controller that decided this
  * @param lastInSync the replicas that have left the ISR since one of them may have lost records in a crash. Cleared
  *     when a leader changes the ISR, which proves that it is alive. If the ISR is empty, this is the last known ISR
+ * @param uncleanEpoch the last leader epoch whose leader may have lacked acknowledged records, or −1 if none is known.
+ *     Kafka's controller, and those of releases up to 0.7.0, forget it
  */
 public record LeaderAndIsr(
         int leader,
@@ -23,7 +25,8 @@ public record LeaderAndIsr(
         LeaderRecoveryState recoveryState,
         int partitionEpoch,
         int controllerEpoch,
-        List<Integer> lastInSync) {
+        List<Integer> lastInSync,
+        int uncleanEpoch) {
 
     /** The leader of an offline partition. */
     public static final int NO_LEADER = -1;
@@ -31,6 +34,19 @@ public record LeaderAndIsr(
     public LeaderAndIsr {
         isr = List.copyOf(isr);
         lastInSync = List.copyOf(lastInSync);
+        uncleanEpoch = recoveryState == LeaderRecoveryState.RECOVERING ? leaderEpoch : uncleanEpoch;
+    }
+
+    /** A state without an earlier unclean election. */
+    public LeaderAndIsr(
+            int leader,
+            int leaderEpoch,
+            List<Integer> isr,
+            LeaderRecoveryState recoveryState,
+            int partitionEpoch,
+            int controllerEpoch,
+            List<Integer> lastInSync) {
+        this(leader, leaderEpoch, isr, recoveryState, partitionEpoch, controllerEpoch, lastInSync, -1);
     }
 
     /** A state in which no replica has left the ISR because of lost records. */
@@ -72,7 +88,8 @@ public record LeaderAndIsr(
                                 .distinct()
                                 .filter(id -> !newIsr.contains(id))
                                 .toList()
-                        : List.of());
+                        : List.of(),
+                uncleanEpoch);
     }
 
     /** The state after the election of a leader that may lack records: it is alone in the ISR. */
@@ -95,7 +112,8 @@ public record LeaderAndIsr(
                 recoveryState,
                 partitionEpoch,
                 controllerEpoch,
-                lastInSync);
+                lastInSync,
+                uncleanEpoch);
     }
 
     /** The state without a leader and without any replica that is known to be in sync: only an operator elects one. */
@@ -112,7 +130,8 @@ public record LeaderAndIsr(
      * The state with the ISR that the leader proposed: the leader epoch stays, the partition epoch is raised (KIP-497).
      */
     public LeaderAndIsr withIsr(List<Integer> newIsr, LeaderRecoveryState recovery, int byControllerEpoch) {
-        return new LeaderAndIsr(leader, leaderEpoch, newIsr, recovery, partitionEpoch + 1, byControllerEpoch);
+        return new LeaderAndIsr(
+                leader, leaderEpoch, newIsr, recovery, partitionEpoch + 1, byControllerEpoch, List.of(), uncleanEpoch);
     }
 
     /** Whether the partition has a leader. */

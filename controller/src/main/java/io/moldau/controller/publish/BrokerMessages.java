@@ -59,6 +59,7 @@ final class BrokerMessages {
                 .removingReplicas(partition.assignment().removing())
                 .isNew(isNew || isJoining(brokerId, partition, state))
                 .leaderRecoveryState(state.recoveryState().id())
+                .uncleanEpoch(state.uncleanEpoch())
                 .build();
     }
 

@@ -112,6 +112,7 @@ final class RequestMerge {
                 .removingReplicas(state.removingReplicas())
                 .isNew(true)
                 .leaderRecoveryState(state.leaderRecoveryState())
+                .uncleanEpoch(state.uncleanEpoch())
                 .build();
     }
 

@@ -12,8 +12,10 @@ import java.util.List;
  */
 public final class PartitionStateNode {
 
-    /** Kafka has no such field and ignores it. */
+    /** Kafka has no such fields and ignores them. */
     private static final String LAST_IN_SYNC = "moldau_last_in_sync";
+
+    private static final String UNCLEAN_EPOCH = "moldau_unclean_epoch";
 
     private PartitionStateNode() {}
 
@@ -30,6 +32,8 @@ public final class PartitionStateNode {
         if (leadership.recoveryState() != LeaderRecoveryState.RECOVERED) {
             json.append(",\"leader_recovery_state\":")
                     .append(leadership.recoveryState().id());
+        } else if (leadership.uncleanEpoch() >= 0) {
+            json.append(",\"" + UNCLEAN_EPOCH + "\":").append(leadership.uncleanEpoch());
         }
         if (!leadership.lastInSync().isEmpty()) {
             append(json, LAST_IN_SYNC, leadership.lastInSync());
@@ -56,7 +60,8 @@ public final class PartitionStateNode {
                     LeaderRecoveryState.forId(root.path("leader_recovery_state").asInt(0)),
                     node.version(),
                     Json.requiredInt(what, root, "controller_epoch"),
-                    root.has(LAST_IN_SYNC) ? Json.intList(what, root.path(LAST_IN_SYNC)) : List.of());
+                    root.has(LAST_IN_SYNC) ? Json.intList(what, root.path(LAST_IN_SYNC)) : List.of(),
+                    root.path(UNCLEAN_EPOCH).asInt(-1));
         } catch (IllegalArgumentException e) {
             throw new MalformedNodeException(what + " has an unknown recovery state", e);
         }

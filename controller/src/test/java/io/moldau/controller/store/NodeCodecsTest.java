@@ -146,6 +146,21 @@ class NodeCodecsTest {
     }
 
     @Test
+    void partitionStateRemembersTheLastUncleanElection() {
+        LeaderAndIsr led = LeaderAndIsr.initial(1, List.of(1), 3)
+                .uncleanly(2, 3)
+                .above(3)
+                .withIsr(List.of(2, 3), LeaderRecoveryState.RECOVERED, 3)
+                .next(3, List.of(3), 3);
+        String json = "{\"version\":1,\"leader\":3,\"leader_epoch\":5,\"controller_epoch\":3,\"isr\":[3],"
+                + "\"moldau_unclean_epoch\":4}";
+        assertThat(text(PartitionStateNode.encode(led))).isEqualTo(json);
+        assertThat(PartitionStateNode.decode(new TopicPartition("t", 0), stored(json))
+                        .uncleanEpoch())
+                .isEqualTo(4);
+    }
+
+    @Test
     void partitionStateWithoutAReplicaThatHasAllRecords() {
         LeaderAndIsr led = new LeaderAndIsr(-1, 4, List.of(), LeaderRecoveryState.RECOVERED, 6, 3, List.of(2, 3));
         String json = "{\"version\":1,\"leader\":-1,\"leader_epoch\":4,\"controller_epoch\":3,\"isr\":[],"

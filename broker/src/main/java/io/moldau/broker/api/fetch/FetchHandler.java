@@ -113,7 +113,17 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
     public void ask(Access access, Request request, FetchRequest body) {
         if (BrokerRequests.replicaId(body) > CONSUMER) {
             access.allows(Permission.CLUSTER_ACTION);
+        } else {
+            isComparingBroker(access, request, body);
         }
+    }
+
+    /** A broker that compares the log of a removed replica needs no other permission than a follower. */
+    private boolean isComparingBroker(Access access, Request request, FetchRequest body) {
+        return body.fromRemovedReplica()
+                && body.sessionEpoch() == FetchSessionEpoch.FINAL
+                && network.isBetweenBrokers(request.listener())
+                && access.allowsQuietly(Permission.CLUSTER_ACTION);
     }
 
     @Override
@@ -235,7 +245,9 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
     private Map<Uuid, String> askForTopics(
             Access access, FetchSessionCache.Owner owner, Request request, FetchRequest body) {
         Map<Uuid, String> names = cluster.get().topicNames();
-        if (access.isAsking() && BrokerRequests.replicaId(body) <= CONSUMER) {
+        if (access.isAsking()
+                && BrokerRequests.replicaId(body) <= CONSUMER
+                && !isComparingBroker(access, request, body)) {
             for (FetchTarget.Key key : FetchPlan.toAuthorize(
                     owner.sessions(),
                     request.header().apiVersion(),
@@ -286,7 +298,10 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
                         respond(request, body, session, plan.onlyChanged(), results, Map.of());
                     }
                 });
-        operation.start(partitions, topicNames::get, request.access());
+        operation.start(
+                partitions,
+                topicNames::get,
+                isComparingBroker(request.access(), request, body) ? Access.UNRESTRICTED : request.access());
         request.loop().run(() -> {
             request.parked();
             request.onAbandoned(() -> owner.loop().run(() -> {

@@ -95,12 +95,17 @@ record InterruptedMoves(List<Future> futures, Set<TopicPartition> marked) {
     }
 
     /**
-     * Whether {@code log} has all records of {@code other}, or has deleted them. Logs of one topic that have an offset
+     * Whether {@code log} has all records of {@code other}, or an order has deleted them. Logs of one topic that have an offset
      * in the same leader epoch agree up to there.
      */
     static boolean covers(Log log, Log other) {
         long last = other.endOffset() - 1;
         return Objects.equals(log.topicId(), other.topicId())
+                && log.logStartOffset() <= Math.max(other.logStartOffset(), log.orderedStartOffset())
+                && other.integrity()
+                        .quarantine()
+                        .damaged()
+                        .containsAll(log.integrity().quarantine().damaged())
                 && (last < log.logStartOffset()
                         || (last < log.endOffset()
                                 && log.epochs().epochFor(last) == other.epochs().epochFor(last)));
