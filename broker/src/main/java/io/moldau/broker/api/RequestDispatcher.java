@@ -46,6 +46,10 @@ public final class RequestDispatcher implements RequestHandler {
             ApiKey.ALTER_PARTITION,
             ApiKey.WRITE_TXN_MARKERS);
 
+    /** A client that has given these up goes on over another connection, and a late one would undo or end its work. */
+    private static final Set<ApiKey> COMMITS =
+            EnumSet.of(ApiKey.OFFSET_COMMIT, ApiKey.TXN_OFFSET_COMMIT, ApiKey.END_TXN);
+
     private final Map<ApiKey, ApiHandler<?>> handlers = new EnumMap<>(ApiKey.class);
     private final long maxElements;
     private final ApiVersionsHandler apiVersions;
@@ -217,6 +221,8 @@ public final class RequestDispatcher implements RequestHandler {
         if (handler.api().isAdministrative()) {
             // An administrator who has given up may have ordered something else since, through another broker.
             request.runIfAwaited(() -> handler.handle(request, message));
+        } else if (COMMITS.contains(handler.api()) && !request.isAwaited()) {
+            request.respondNothing();
         } else {
             handler.handle(request, message);
         }

@@ -58,6 +58,7 @@ final class ClientConnection implements ConnectionHandler {
     private @Nullable Connection connection;
 
     private volatile boolean closed;
+    private volatile boolean peerClosed;
 
     private @Nullable Grants grants;
 
@@ -155,6 +156,16 @@ final class ClientConnection implements ConnectionHandler {
     /** Whether the connection has ended. Any thread. */
     boolean isClosed() {
         return closed;
+    }
+
+    /** Whether the client has closed its end, so that the connection lives only for its last batches. Any thread. */
+    boolean isPeerClosed() {
+        return peerClosed;
+    }
+
+    @Override
+    public void onPeerClosed() {
+        peerClosed = true;
     }
 
     /** Whether a response can still be sent. */

@@ -405,7 +405,7 @@ public final class Request {
 
     /** Whether the client is still connected, as far as this broker has noticed. Any thread. */
     public boolean isAwaited() {
-        return !abandoned;
+        return !abandoned && !connection.isPeerClosed();
     }
 
     /**
@@ -414,7 +414,7 @@ public final class Request {
      * @throws ApiException unless the request {@link #isAwaited is awaited}
      */
     public void requireAwaited() {
-        if (abandoned) {
+        if (!isAwaited()) {
             throw new ApiException(ErrorCode.REQUEST_TIMED_OUT, "the client has disconnected");
         }
     }
@@ -428,7 +428,7 @@ public final class Request {
     }
 
     private void runIfAwaited(Runnable task, int turns) {
-        if (abandoned) {
+        if (!isAwaited()) {
             LOG.info("drops {}: the client has disconnected", this);
             respondNothing();
         } else if (turns == 0) {

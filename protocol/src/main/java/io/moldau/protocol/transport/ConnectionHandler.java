@@ -35,6 +35,9 @@ public interface ConnectionHandler {
      */
     void onFrame(ByteBuf frame);
 
+    /** The peer has closed its end, and frames {@linkplain Connection#allowHalfClosure may still follow}. */
+    default void onPeerClosed() {}
+
     /** Enough queued bytes were sent, so that the connection is writable again. */
     default void onWritable() {}
 
