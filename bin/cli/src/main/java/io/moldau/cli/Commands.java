@@ -82,6 +82,7 @@ import io.moldau.cli.records.Produce;
 import io.moldau.cli.records.TopicCount;
 import io.moldau.cli.records.TopicGrep;
 import io.moldau.cli.recover.BackUpMetadata;
+import io.moldau.cli.recover.LogDowngrade;
 import io.moldau.cli.recover.Recover;
 import io.moldau.cli.recover.RecoverConfirm;
 import io.moldau.cli.recover.RecoverInventory;
@@ -217,6 +218,7 @@ final class Commands {
                         c -> new CoordinatorLog(c, admins, ConsumerReader::open))
                 .add("log dump", "Print what is in the files of a log, without a broker", LogDump::new)
                 .add("log verify", "Find damage in log directories, without a broker", LogVerify::new)
+                .add("log downgrade", "Remove what a release of Kafka cannot read, without a broker", LogDowngrade::new)
                 .add(
                         "log audit",
                         "Compare the replicas of partitions, and repair damaged segments",

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * of records of open transactions (int32), each after its producer id (int64); and at the end a CRC-32C of everything
  * before. Kafka ignores the file. Stateless; every method blocks.
  */
-final class CheckpointFile {
+public final class CheckpointFile {
 
-    static final String SUFFIX = ".coordinator-checkpoint";
+    public static final String SUFFIX = ".coordinator-checkpoint";
 
     static final int MAGIC = 0x4d434b50;
 

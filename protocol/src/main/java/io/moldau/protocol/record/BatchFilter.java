@@ -2,6 +2,9 @@ package io.moldau.protocol.record;
 
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,10 @@ public final class BatchFilter implements AutoCloseable {
     private final RecordCursor cursor = new RecordCursor();
     private final RecordBatch batch = new RecordBatch();
     private final BitSet kept = new BitSet();
+
+    /** The new values of kept records, by index. */
+    private final Map<Integer, byte[]> values = new HashMap<>();
+
     private final int maxDecompressedBytes;
     private ByteBuffer records = ByteBuffer.allocate(0);
     private int recordsAt;
@@ -42,6 +49,7 @@ public final class BatchFilter implements AutoCloseable {
     public void open(RecordBatch stored) {
         batch.wrapStored(stored.buffer(), stored.position());
         kept.clear();
+        values.clear();
         int at = batch.position() + RecordBatch.HEADER_SIZE;
         int size = batch.sizeInBytes() - RecordBatch.HEADER_SIZE;
         CompressionType type = batch.compression();
@@ -99,6 +107,11 @@ public final class BatchFilter implements AutoCloseable {
         return cursor.hasKey() ? cursor.key() : null;
     }
 
+    /** Its value, in the same way. */
+    public @Nullable ByteBuffer value() {
+        return cursor.hasValue() ? cursor.value() : null;
+    }
+
     /** Its timestamp as a consumer sees it. */
     public long timestamp() {
         return batch.timestampType() == TimestampType.LOG_APPEND_TIME
@@ -141,6 +154,19 @@ public final class BatchFilter implements AutoCloseable {
         kept.set(index);
     }
 
+    /**
+     * Adds the current record to the result of {@link #write()} with another value, which the filter owns from now on.
+     *
+     * @throws IllegalArgumentException unless the record has format v2, a key and no headers
+     */
+    public void keepWithValue(byte[] value) {
+        if (batch.isLegacy() || !cursor.hasKey() || cursor.hasHeaders()) {
+            throw new IllegalArgumentException("the value at offset " + offset() + " cannot be replaced");
+        }
+        keep();
+        values.put(index, value);
+    }
+
     /** The number of records kept so far. */
     public int keptCount() {
         return kept.cardinality();
@@ -148,7 +174,7 @@ public final class BatchFilter implements AutoCloseable {
 
     /** Whether every record is kept, so that the original batch can stay, unless it needs a delete horizon. */
     public boolean keepsAll() {
-        return keptCount() == count;
+        return keptCount() == count && values.isEmpty();
     }
 
     /**
@@ -205,15 +231,34 @@ public final class BatchFilter implements AutoCloseable {
         return finish(compressed(bytes), attributes, baseTimestamp, maxTimestamp);
     }
 
-    void copyRecord(long timestampDelta, GrowingBytes out) {
-        int length = 1
+    private void writeHead(long timestampDelta, int fieldBytes, GrowingBytes out) {
+        out.writeVarint(1
                 + GrowingBytes.sizeOfVarlong(timestampDelta)
                 + GrowingBytes.sizeOfVarint(cursor.offsetDelta())
-                + cursor.fieldsLength();
-        out.writeVarint(length);
+                + fieldBytes);
         out.write(cursor.attributes());
         out.writeVarlong(timestampDelta);
         out.writeVarint(cursor.offsetDelta());
+    }
+
+    private void copyWithValue(long timestampDelta, byte[] value, GrowingBytes out) {
+        ByteBuffer key = Objects.requireNonNull(key());
+        int keyBytes = GrowingBytes.sizeOfVarint(key.remaining()) + key.remaining();
+        writeHead(timestampDelta, keyBytes + GrowingBytes.sizeOfVarint(value.length) + value.length + 1, out);
+        out.writeVarint(key.remaining());
+        out.write(key);
+        out.writeVarint(value.length);
+        out.write(value, 0, value.length);
+        out.writeVarint(0); // headers
+    }
+
+    void copyRecord(long timestampDelta, GrowingBytes out) {
+        byte[] value = values.isEmpty() ? null : values.get(index);
+        if (value != null) {
+            copyWithValue(timestampDelta, value, out);
+            return;
+        }
+        writeHead(timestampDelta, cursor.fieldsLength(), out);
         out.ensureRoom(cursor.fieldsLength());
         records.get(cursor.fieldsAt(), out.array(), out.size(), cursor.fieldsLength());
         out.setSize(out.size() + cursor.fieldsLength());

@@ -43,6 +43,9 @@ public record ZooKeeperNodes(
     /** Nodes that are asked for at once; the brokers share the servers with this command. */
     private static final int IN_FLIGHT = 100;
 
+    /** Stands for null, by its identity. */
+    private static final byte[] NULL_DATA = {};
+
     /** The answers about one node; {@code code} is the first error among them. */
     private record Answer(String path, int code, @Nullable StoredNode node, List<ACL> acls, List<String> children) {
 
@@ -138,7 +141,7 @@ public record ZooKeeperNodes(
 
     private static StoredNode stored(byte @Nullable [] data, Stat stat) {
         return new StoredNode(
-                data == null ? new byte[0] : data,
+                data == null ? NULL_DATA : data,
                 stat.getVersion(),
                 stat.getCzxid(),
                 stat.getCtime(),
@@ -164,6 +167,13 @@ public record ZooKeeperNodes(
     /** The node, if it exists and could be read. */
     public Optional<StoredNode> node(String path) {
         return Optional.ofNullable(nodes.get(path));
+    }
+
+    /** Whether the node's data is an array without bytes, which Kafka tells from null. */
+    public boolean hasEmptyArray(String path) {
+        return node(path)
+                .filter(node -> node.data().length == 0 && node.data() != NULL_DATA)
+                .isPresent();
     }
 
     /** The names of the children of a node that could be read, sorted. */

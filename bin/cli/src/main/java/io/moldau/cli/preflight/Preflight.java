@@ -1,10 +1,12 @@
 package io.moldau.cli.preflight;
 
 import io.moldau.admin.Admin;
+import io.moldau.broker.maintenance.downgrade.KafkaRelease;
 import io.moldau.cli.common.ClusterCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.FormatOption;
+import io.moldau.cli.common.KafkaReleaseConverter;
 import io.moldau.report.Format;
 import io.moldau.report.Json;
 import io.moldau.report.Pause;
@@ -12,6 +14,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,8 +39,16 @@ public final class Preflight extends ClusterCommand {
             description = "Overrides the file, as with broker start; may be repeated")
     private List<String> overrides = new ArrayList<>();
 
-    @Option(names = "--back-to-kafka", description = "Say whether Kafka 3.9 can replace the Moldau broker of this file")
+    @Option(names = "--back-to-kafka", description = "Say whether Kafka can replace the Moldau broker of this file")
     private boolean isBackToKafka;
+
+    @Option(
+            names = "--kafka-version",
+            paramLabel = "<release>",
+            converter = KafkaReleaseConverter.class,
+            description =
+                    "That Kafka: 2.8 to 3.9, or 4 for the way through 3.9 to KRaft (default: 3.9); implies --back-to-kafka")
+    private @Nullable KafkaRelease named;
 
     @Option(
             names = "--accept-downtime",
@@ -59,6 +70,7 @@ public final class Preflight extends ClusterCommand {
 
     @Override
     public Integer call() {
+        isBackToKafka |= named != null;
         BrokerFile file = BrokerFile.read(path, overrides, console);
         int broker = DiskChecks.brokerId(file);
         Report report = new Report();
@@ -72,9 +84,19 @@ public final class Preflight extends ClusterCommand {
         if (format.format() == Format.JSON) {
             Json.print(report.document(), console.out());
         } else {
-            report.print(console, (isBackToKafka ? "Kafka 3.9" : "Moldau") + " can replace broker " + broker);
+            report.print(console, step(broker));
         }
         return report.isGo() ? 0 : 1;
+    }
+
+    private KafkaRelease kafka() {
+        return named == null ? KafkaRelease.LAST_WITH_ZOOKEEPER : named;
+    }
+
+    private String step(int broker) {
+        KafkaRelease first = kafka().first();
+        return (isBackToKafka ? "Kafka " + first : "Moldau") + " can replace broker " + broker
+                + (first.equals(kafka()) ? "" : ", on the way to Kafka " + kafka());
     }
 
     private void examine(Subject subject, Admin admin, Report report) {
@@ -82,7 +104,8 @@ public final class Preflight extends ClusterCommand {
             report.gap("ZooKeeper, the stored settings and the disks: correct the file first");
         }
         if (isBackToKafka) {
-            new WayBackChecks(subject, report).examine(admin);
+            new WayBackChecks(subject, kafka(), report).examine(admin);
+            new ReleaseChecks(subject, kafka(), report).examine();
         } else {
             new VersionChecks(subject, report).examine();
             new SettingChecks(subject, console.environment(), report).examine();

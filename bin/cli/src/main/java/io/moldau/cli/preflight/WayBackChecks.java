@@ -7,11 +7,11 @@ import io.moldau.admin.GroupListing;
 import io.moldau.admin.PartialResult;
 import io.moldau.admin.QueryAdmin.Answer;
 import io.moldau.admin.UnreachableException;
+import io.moldau.broker.maintenance.downgrade.KafkaRelease;
 import io.moldau.cli.preflight.BrokerFile.Problem;
 import io.moldau.cli.process.BrokerStart;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.ConfigKey;
-import io.moldau.config.InterBrokerProtocol;
 import io.moldau.config.KeyEffect;
 import io.moldau.config.KeyTable;
 import io.moldau.config.PluginConfig;
@@ -32,14 +32,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
 
-/** Finds what a Moldau broker and its cluster have, and Kafka 3.9 in ZooKeeper mode lacks or reads otherwise. */
-record WayBackChecks(Subject subject, Report report) {
+/** Finds what a Moldau broker and its cluster have, and Kafka in ZooKeeper mode lacks or reads otherwise. */
+record WayBackChecks(Subject subject, KafkaRelease kafka, Report report) {
 
     private static final String NO_START = "Kafka does not start";
     private static final String OWN_PREFIX = "moldau.";
     private static final String AUTHORIZER = "kafka.security.authorizer.AclAuthorizer";
-    private static final String VALIDATOR =
-            "org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler";
     private static final String KAFKAS_DIRECTORY = "/tmp/kafka-logs";
 
     private static final int MAX_ANSWER_BYTES = 16 << 20;
@@ -50,14 +48,16 @@ record WayBackChecks(Subject subject, Report report) {
     void examine(Admin admin) {
         encoding();
         written();
-        protocol();
+        VersionChecks.protocols(subject, report);
         BrokerConfig config = subject.file().config();
         if (config != null) {
             store(config);
         }
         if (config != null && subject.file().isWhole()) {
             stricterRules(config.settings());
-            shareKeys(config.settings());
+            if (!kafka.isBefore(3, 9)) {
+                shareKeys(config.settings());
+            }
             config.network().listeners().stream()
                     .filter(listener -> listener.security().hasSasl())
                     .forEach(listener -> accessTokens(config, listener.listener()));
@@ -71,7 +71,6 @@ record WayBackChecks(Subject subject, Report report) {
         }
         tiering();
         topics();
-        deadLetterTopics();
     }
 
     private void encoding() {
@@ -168,9 +167,13 @@ record WayBackChecks(Subject subject, Report report) {
     private void stricterRules(Settings settings) {
         BrokerFile file = subject.file();
         String authorizer = settings.getString("authorizer.class.name");
-        if (!authorizer.isEmpty() && !authorizer.equals(AUTHORIZER)) {
+        boolean works = authorizer.equals(AUTHORIZER)
+                || (kafka.isBefore(3, 0) && authorizer.equals("kafka.security.auth.SimpleAclAuthorizer"));
+        // Any other class is a plug-in, which has its warning.
+        if (!works && (authorizer.startsWith("kafka.") || authorizer.startsWith("org.apache.kafka."))) {
             refused(
-                    "authorizer.class.name=" + authorizer + " does not work in Kafka 3.9 with ZooKeeper",
+                    "authorizer.class.name=" + authorizer + " does not work in Kafka " + kafka.first()
+                            + " with ZooKeeper",
                     "name " + AUTHORIZER);
         }
         if (!file.value("controller.listener.names").isEmpty()) {
@@ -205,16 +208,6 @@ record WayBackChecks(Subject subject, Report report) {
         }
     }
 
-    private void protocol() {
-        VersionChecks.protocols(subject, report);
-        String value = subject.file().value(InterBrokerProtocol.KEY);
-        if (VersionChecks.protocol(value)
-                .filter(protocol -> protocol.isAtLeast(3, 10))
-                .isPresent()) {
-            refused(InterBrokerProtocol.KEY + "=" + value + " is unknown to Kafka 3.9", "remove the key");
-        }
-    }
-
     private void refused(String problem, String remedy) {
         report.obstacle(
                 "setting", problem, NO_START, remedy + " in " + subject.file().path());
@@ -232,8 +225,16 @@ record WayBackChecks(Subject subject, Report report) {
                     "oauth",
                     "listener " + listener + " has OAUTHBEARER without " + key,
                     "Kafka would accept unsigned access tokens from anyone, and refuse signed ones",
-                    "set that key to " + VALIDATOR);
+                    "set that key to " + validator());
         }
+    }
+
+    private String validator() {
+        if (kafka.isBefore(3, 1)) {
+            return "a plug-in that checks signatures";
+        }
+        return "org.apache.kafka.common.security.oauthbearer." + (kafka.isBefore(3, 4) ? "secured." : "")
+                + "OAuthBearerValidatorCallbackHandler";
     }
 
     private void features(Admin admin, LiveCluster cluster) {
@@ -243,7 +244,7 @@ record WayBackChecks(Subject subject, Report report) {
                 report.obstacle(
                         "feature_level",
                         feature.name() + " is at level " + Math.max(feature.stored(), feature.inForce()),
-                        "Kafka 3.9 does not know it, and clients that use it fail there",
+                        "Kafka with ZooKeeper does not know it, and clients that use it fail there",
                         "moldau feature lower " + Untrusted.word(feature.name()) + "; then run preflight again");
             }
         }
@@ -253,7 +254,7 @@ record WayBackChecks(Subject subject, Report report) {
         }
     }
 
-    /** No obstacle: members need the feature, which is one, and a group without members loses nothing. */
+    /** A group without members loses nothing, but its coordinator may still write records for it. */
     private void shareGroups(Admin admin) {
         List<String> names = report
                 .await("the share groups", admin.groups().list().thenApply(PartialResult::all))
@@ -263,16 +264,20 @@ record WayBackChecks(Subject subject, Report report) {
                 .map(GroupListing::group)
                 .toList();
         if (!names.isEmpty()) {
-            report.warning(
+            report.add(
+                    !kafka.skipsUnknownRecords(),
                     "share_groups",
                     "there are share groups: " + Check.some(names),
-                    "Kafka 3.9 has none: nothing consumes their queues there, and their state waits unused for Moldau",
+                    kafka.skipsUnknownRecords()
+                            ? "nothing consumes their queues on Kafka, and their state waits unused for Moldau"
+                            : "Kafka " + kafka
+                                    + " cannot load a partition of __consumer_offsets that has their records",
                     "drain the queues and move their consumers to other groups; then moldau group delete "
                             + Untrusted.word(names.get(0)));
         }
     }
 
-    /** No obstacle: the id of a producer that has ended stays in the list for days, and does no harm. */
+    /** The id of a producer that has ended stays in the list for days, and harms only a Kafka that cannot read it. */
     private void producers(Admin admin) {
         String problem;
         try {
@@ -292,6 +297,15 @@ record WayBackChecks(Subject subject, Report report) {
                                     .toList());
         } catch (ApiException | UnreachableException e) {
             problem = "cannot list the producers that use transaction version 2: " + e.getMessage();
+        }
+        if (!kafka.skipsUnknownRecords()) {
+            report.obstacle(
+                    "transaction_version",
+                    problem,
+                    "Kafka " + kafka + " cannot load what their coordinators write for them",
+                    "lower transaction.version, and restart these producers; "
+                            + ReleaseChecks.downgrade(subject, kafka));
+            return;
         }
         report.warning(
                 "transaction_version",
@@ -328,20 +342,6 @@ record WayBackChecks(Subject subject, Report report) {
                         "Kafka with ZooKeeper refuses to change the settings of such a topic",
                         "moldau config set --unset " + key + " --topic " + Untrusted.word(topics.get(0)));
             }
-        }
-    }
-
-    private void deadLetterTopics() {
-        String key = "errors.deadletterqueue.group.enable";
-        List<String> topics = subject.storedTopics().stream()
-                .filter(topic -> subject.stored(ConfigEntity.topic(topic)).containsKey(key))
-                .toList();
-        if (!topics.isEmpty()) {
-            report.warning(
-                    "topic_setting",
-                    Check.some(topics) + ": " + key + " is set",
-                    "Kafka refuses to change the settings of a topic that has a key unknown to it",
-                    "moldau config set --unset " + key + " --topic " + Untrusted.word(topics.get(0)));
         }
     }
 

@@ -37,6 +37,10 @@ final class BrokerOptions {
 
     /** The configuration that a broker would start with. */
     BrokerConfig config(Path file, Console console) {
+        return config(file, overrides, console);
+    }
+
+    static BrokerConfig config(Path file, List<String> overrides, Console console) {
         if (RecoveryFile.BACKUP.matches(LocalFiles.read(file))) {
             throw new Failure(file + " is a backup, not a broker's properties: see moldau metadata restore --help");
         }

@@ -1,5 +1,6 @@
 /**
- * The commands that back up, restore and rebuild the metadata of a cluster. They read files and reach the store;
+ * The commands that back up, restore and rebuild the metadata of a cluster, or change the disks of a stopped broker.
+ * They read files and reach the store;
  * {@link io.moldau.broker.maintenance.recover.Reconciliation} decides.
  */
 @NullMarked

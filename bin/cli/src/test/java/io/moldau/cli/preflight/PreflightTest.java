@@ -69,6 +69,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PreflightTest {
 
     private static final String BACK = "--back-to-kafka";
+    private static final String VERSION = "--kafka-version";
     private static final JsonMapper JSON = new JsonMapper();
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
@@ -589,6 +590,65 @@ class PreflightTest {
         JsonNode report = report(BACK);
         assertThat(checks(report, "obstacles")).containsExactly("tiered_storage", "tiered_log");
         assertThat(report.path("obstacles").toString()).contains("orders-0", "remote.storage.enable=false");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "inter.broker.protocol.version=3.0, 2.8.2, 3.0",
+        "inter.broker.protocol.version=3.9-IV0, 3.8, 4",
+        "log.message.format.version=3.0-IV1, 2.8, 3",
+        "config.providers=e;config.providers.e.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider, 3.4.1, 3.5",
+        "group.share.max.size=9, 3.9, 3.8"
+    })
+    void aSettingIsInTheWayOfSomeReleases(String lines, String refuses, String accepts) throws IOException {
+        runMoldau();
+        add(lines.split(";"));
+
+        assertOnlyObstacle("setting", lines.split("=", 2)[0], VERSION, refuses);
+        assertThat(checks(report(VERSION, accepts), "obstacles")).isEmpty();
+    }
+
+    @Test
+    void anOlderKafkaHasMoreObstacles() throws Exception {
+        runMoldau();
+        admin.groups.share("workers");
+        Files.createDirectory(data.resolve("remote-log-index-cache"));
+        settings("topics/orders", "message.format.version", "3.0-IV1");
+
+        assertThat(checks(report(VERSION, "2.8"), "obstacles"))
+                .containsExactly("share_groups", "setting", "foreign_directory");
+        assertOnlyObstacle("foreign_directory", "remote-log-index-cache", VERSION, "3.4.1");
+        assertThat(checks(report(VERSION, "3.5"), "obstacles")).isEmpty();
+    }
+
+    @Test
+    void aCoordinatorsLogThatCannotBeReadIsNoGo() throws Exception {
+        runMoldau();
+        topic("__consumer_offsets", List.of(1, 2, 3), List.of(1, 2, 3));
+        Files.write(data.resolve("__consumer_offsets-0/00000000000000000000.log"), new byte[100]);
+
+        JsonNode report = report(VERSION, "2.8");
+        assertThat(report.path("verdict").asText()).isEqualTo("undecided");
+        assertThat(report.path("not_examined").toString()).contains("is damaged");
+    }
+
+    @Test
+    void anEmptyBlockOfProducerIdsIsInTheWayBackUnlessItIsNull() throws Exception {
+        runMoldau();
+        node("/latest_producer_id_block", "");
+        assertOnlyObstacle("zookeeper_node", "/latest_producer_id_block", BACK);
+
+        zooKeeper.setData(chroot + "/latest_producer_id_block", null, -1);
+        assertThat(checks(report(BACK), "obstacles")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2.7.2", "2", "3.10", "5", "latest"})
+    void aReleaseWithoutAWayBackIsRefused(String release) {
+        FakeConsole console = new FakeConsole();
+
+        assertThat(run(console, VERSION, release)).isEqualTo(2);
+        assertThat(console.err()).contains("from 2.8 to 3.9");
     }
 
     @Test

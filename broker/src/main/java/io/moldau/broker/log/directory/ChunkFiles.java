@@ -7,7 +7,7 @@ import org.slf4j.LoggerFactory;
 
 /** The files in which a log directory caches records from the bucket. They are of no use to a later run. */
 public final class ChunkFiles {
-    /** The one name beside those of partitions that Kafka tolerates in a log directory. */
+    /** The one name beside those of partitions that Kafka tolerates in a log directory, from 3.5 on. */
     public static final String DIRECTORY = "remote-log-index-cache";
 
     /** Kafka with tiered storage deletes files with this ending, and would fail at other names than its own. */
@@ -21,13 +21,16 @@ public final class ChunkFiles {
         return DIRECTORY + "/" + number + SUFFIX;
     }
 
-    /** Deletes the chunks of an earlier run, as far as the disk permits. Leaves Kafka's files. Blocks. */
+    /** Deletes the chunks of an earlier run, as far as the disk permits, and their directory unless it has other files. Blocks. */
     public static void clear(Disk disk) {
         try {
             for (String name : disk.list(DIRECTORY)) {
                 if (name.endsWith(SUFFIX)) {
                     disk.delete(DIRECTORY + "/" + name);
                 }
+            }
+            if (disk.list(DIRECTORY).isEmpty()) {
+                disk.delete(DIRECTORY);
             }
         } catch (IOException e) {
             LOG.warn("Cannot empty {} in {}: {}", DIRECTORY, disk.name(), e.getMessage());

@@ -33,6 +33,16 @@ public final class GroupRecordFormat implements RecordFormat<GroupRecord> {
     /** The last version in which members have only one timeout. */
     private static final int GROUP_WITHOUT_REBALANCE_TIMEOUT = 0;
 
+    /** Whether a key of this version is that of an offset or of a classic group, which every Kafka reads. */
+    public static boolean isClassic(int keyVersion) {
+        return keyVersion >= 0 && keyVersion <= GROUP_KEY;
+    }
+
+    /** Whether a key of this version is that of a share group, of its member or of its delivery state. */
+    public static boolean isOfShareGroup(int keyVersion) {
+        return keyVersion == ShareStateRecord.TYPE || ShareRecordFormat.hasType(keyVersion);
+    }
+
     @Override
     public byte[] key(GroupRecord record) {
         if (record instanceof OffsetCommitted committed) {

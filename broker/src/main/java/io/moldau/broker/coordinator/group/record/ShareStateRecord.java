@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A share partition has a new delivery state. Kafka and earlier releases skip this type of record.
+ * A share partition has a new delivery state. Earlier releases, and Kafka from 3.4.1 on, skip this type of record.
  *
  * @param stored null for a tombstone
  */

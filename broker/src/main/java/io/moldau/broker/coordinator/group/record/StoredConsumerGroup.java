@@ -127,7 +127,7 @@ public final class StoredConsumerGroup {
                 || !matches.isEmpty();
     }
 
-    /** The tombstones of all records, first the one without which the others mean nothing. */
+    /** The tombstones of all records, in the order that Kafka 4 demands. */
     List<GroupRecord> tombstones() {
         List<GroupRecord> records = new ArrayList<>();
         Set<String> assigned = new LinkedHashSet<>(assignments.keySet());
