@@ -17,12 +17,16 @@ import org.apache.kafka.common.Uuid;
 
 /** One process of Apache Kafka 4.3.1 that is a broker and a controller: the oracle for what 3.9 does not know. */
 public final class KraftBroker implements AutoCloseable {
-    private final String bootstrap;
-    private final JavaProcess process;
+    private static final List<String> JVM_OPTIONS = List.of("-Xmx512m");
 
-    private KraftBroker(String bootstrap, JavaProcess process) {
-        this.bootstrap = bootstrap;
-        this.process = process;
+    private final Path directory;
+    private final int port;
+    private JavaProcess process;
+
+    private KraftBroker(Path directory, int port) {
+        this.directory = directory;
+        this.port = port;
+        this.process = serve(directory, port);
     }
 
     /**
@@ -59,11 +63,28 @@ public final class KraftBroker implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        List<String> jvmOptions = List.of("-Xmx512m");
-        format(directory, file, jvmOptions, Uuid.randomUuid());
-        JavaProcess process = launch(directory, file, jvmOptions);
+        format(directory, file, JVM_OPTIONS, Uuid.randomUuid());
+        return new KraftBroker(directory, port);
+    }
+
+    private static JavaProcess serve(Path directory, int port) {
+        JavaProcess process = launch(directory, directory.resolve("server.properties"), JVM_OPTIONS);
         Readiness.await(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), process, Limits.HANG);
-        return new KraftBroker(address, process);
+        return process;
+    }
+
+    /** Ends the process with SIGTERM and waits for its clean shutdown. */
+    public void stop() {
+        process.terminate(Limits.HANG);
+    }
+
+    /** Starts the stopped node on its data, and waits until it serves clients. */
+    public void startAgain() {
+        process = serve(directory, port);
+    }
+
+    public String output() {
+        return process.output();
     }
 
     /**
@@ -118,7 +139,7 @@ public final class KraftBroker implements AutoCloseable {
     }
 
     public String bootstrap() {
-        return bootstrap;
+        return "127.0.0.1:" + port;
     }
 
     @Override
