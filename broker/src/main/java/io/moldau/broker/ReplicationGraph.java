@@ -86,6 +86,11 @@ final class ReplicationGraph implements Part {
             public void onConfig(Partition partition) {
                 observers.getOrDefault(loop, RoleObserver.NONE).onConfig(partition);
             }
+
+            @Override
+            public boolean hasBucket() {
+                return observers.getOrDefault(loop, RoleObserver.NONE).hasBucket();
+            }
         };
     }
 

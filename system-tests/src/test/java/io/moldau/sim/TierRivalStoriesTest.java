@@ -174,6 +174,19 @@ class TierRivalStoriesTest {
     }
 
     @Test
+    void anEmptyPartitionThatWasNeverTieredLeadsWithoutARequest() {
+        begin(1);
+        world.operator().createTopic("plain", 1, Map.of());
+        world.runFor(1_000);
+        world.bucket().inject(BucketFault.DOWN);
+
+        restart(world.broker(1));
+
+        assertThat(world.endOffset("plain", 0)).isZero();
+        assertThat(world.bucket().requests()).noneMatch(request -> request.key().contains("plain"));
+    }
+
+    @Test
     void theOperatorGoesOnWithoutTheBucket() {
         begin(1);
         write(50);
@@ -215,6 +228,8 @@ class TierRivalStoriesTest {
         objects.keySet().forEach(world.bucket()::remove);
         broker.start();
         world.runFor(30_000);
+        broker.restart();
+        world.runFor(10_000);
 
         assertThat(end()).isEqualTo(NO_LEADER);
         assertThat(broker.alarms().isRaised(ALARM)).isTrue();

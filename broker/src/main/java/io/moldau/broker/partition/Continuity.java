@@ -67,8 +67,9 @@ public final class Continuity {
      * Whether the replica has to ask the bucket before it takes this leadership.
      *
      * @param leads whether it leads already
+     * @param hasBucket whether the broker has one
      */
-    boolean needsBucket(PartitionState assigned, boolean leads) {
+    boolean needsBucket(PartitionState assigned, boolean leads, boolean hasBucket) {
         if (leads && !(unchecked && assigned.unclean())) {
             return false;
         }
@@ -80,10 +81,7 @@ public final class Continuity {
         if (!isKnownInBucket()) {
             // The topic may have been tiered, and its records not be back on the disks.
             boolean isNamed = log.config().settings().isSet(TopicTiering.ENABLE);
-            doubtful = log.endOffset() > 0
-                    ? doubtful && isNamed
-                    : doubtful
-                            || (past != Past.UNWRITTEN && (isNamed || log.dir().wasAbsent()));
+            doubtful = log.endOffset() > 0 ? doubtful && isNamed : doubtful || (past != Past.UNWRITTEN && hasBucket);
             return doubtful && !log.config().compaction().enabled();
         } else if (doubtful) {
             past = Past.WRITTEN;

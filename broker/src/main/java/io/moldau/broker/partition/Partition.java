@@ -177,7 +177,8 @@ public final class Partition {
         try {
             if (assigned.leader() != ports.brokerId()) {
                 becomeFollower(assigned);
-            } else if (continuity().needsBucket(assigned, leadership != null)) {
+            } else if (continuity()
+                    .needsBucket(assigned, leadership != null, ports.observer().hasBucket())) {
                 awaitBucket(assigned);
             } else {
                 becomeLeader(assigned);

@@ -13,6 +13,11 @@ public interface RoleObserver {
     /** The replica's log has taken the settings of its topic again; they may have changed. */
     default void onConfig(Partition partition) {}
 
+    /** Whether it compares the log of an awaited leadership with a bucket. */
+    default boolean hasBucket() {
+        return false;
+    }
+
     /** This observer, then another. */
     default RoleObserver and(RoleObserver next) {
         RoleObserver first = this;
@@ -27,6 +32,11 @@ public interface RoleObserver {
             public void onConfig(Partition partition) {
                 first.onConfig(partition);
                 next.onConfig(partition);
+            }
+
+            @Override
+            public boolean hasBucket() {
+                return first.hasBucket() || next.hasBucket();
             }
         };
     }

@@ -65,11 +65,17 @@ public final class TierShard implements RoleObserver {
         onRole(partition);
     }
 
+    @Override
+    public boolean hasBucket() {
+        return true;
+    }
+
     private @Nullable TieredReplica replicaOf(Partition partition) {
         TieredReplica replica = replicas.get(partition);
         Uuid topicId = partition.log().topicId();
         if (replica == null && topicId != null && !(partition.role() instanceof Role.Unassigned)) {
             replica = new TieredReplica(partition, bucket.partition(partition.id(), topicId), ports);
+            replica.onRetired(() -> replicas.remove(partition));
             replica.assign(duties.apply(replica));
             replicas.put(partition, replica);
             schedule();

@@ -46,6 +46,7 @@ public final class TieredReplica implements RemoteLog {
     private List<Duty> duties = List.of();
     private @Nullable Supplier<RemoteRecords> readerSource;
     private @Nullable RemoteRecords reader;
+    private Runnable onRetired = () -> {};
     private int next;
     private boolean busy;
     private boolean ended;
@@ -236,6 +237,18 @@ public final class TieredReplica implements RemoteLog {
     void onChange() {
         duties.forEach(Duty::onChange);
         loop().execute(this::work);
+    }
+
+    void onRetired(Runnable listener) {
+        onRetired = listener;
+    }
+
+    /** Ends the duties of a replica that has never used the bucket. It gets new ones if it begins to. */
+    public void retire() {
+        if (!ended) {
+            end();
+            onRetired.run();
+        }
     }
 
     void end() {

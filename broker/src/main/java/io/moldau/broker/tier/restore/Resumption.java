@@ -130,7 +130,7 @@ public final class Resumption implements Duty {
         }
         CompletableFuture<Boolean> used =
                 continuity.isKnownInBucket() ? CompletableFuture.completedFuture(true) : isNoted();
-        return whileAwaited(awaited, used, isUsed -> isUsed ? compare(awaited) : lead(awaited, List.of()))
+        return whileAwaited(awaited, used, isUsed -> isUsed ? compare(awaited) : leadUntiered(awaited))
                 .whenComplete((led, error) -> {
                     if (error != null) {
                         replica.loop().execute(() -> stopWaiting(awaited));
@@ -158,6 +158,14 @@ public final class Resumption implements Duty {
         }
         continuity.setUnchecked(false);
         return null;
+    }
+
+    private CompletableFuture<Boolean> leadUntiered(PartitionState awaited) {
+        CompletableFuture<Boolean> led = lead(awaited, List.of());
+        if (!replica.log().config().settings().isSet(TopicTiering.ENABLE)) {
+            replica.retire();
+        }
+        return led;
     }
 
     private CompletableFuture<Boolean> isNoted() {
