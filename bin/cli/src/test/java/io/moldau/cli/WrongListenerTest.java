@@ -30,6 +30,7 @@ class WrongListenerTest {
         "PLAINTEXT, '', a broker does that is starting, server.log",
         "PLAINTEXT, 485454502f312e3120343030, answers with HTTP, the port of a listener",
         "PLAINTEXT, " + VERSIONS + ", a listener with SASL, needs SASL_PLAINTEXT",
+        "SSL, '', a broker that is starting, server.log",
         "SSL, '', as a listener without TLS does, PLAINTEXT or SASL_PLAINTEXT"
     })
     void theMessageSaysWhatHasAnswered(String protocol, String answer, String peer, String advice) throws IOException {

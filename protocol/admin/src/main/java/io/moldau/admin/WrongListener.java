@@ -26,7 +26,8 @@ final class WrongListener {
             return "answers with HTTP, as the port of a console does; clients use the port of a listener";
         } else if (reason.contains("does its listener use TLS?")) {
             return "closes the connection in the TLS handshake, as a listener without TLS does; security.protocol is "
-                    + own + ", and such a listener needs " + (sasl ? "SASL_PLAINTEXT" : "PLAINTEXT or SASL_PLAINTEXT");
+                    + own + ", and such a listener needs " + (sasl ? "SASL_PLAINTEXT" : "PLAINTEXT or SASL_PLAINTEXT")
+                    + ". So does a broker that is starting or has too many connections; its server.log says so";
         } else if (failure.cause() != null) {
             return null;
         } else if (reason.endsWith("does not answer the first request")) {
