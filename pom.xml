@@ -64,7 +64,9 @@
     <re2j.version>1.8</re2j.version>
     <jline.version>3.30.17</jline.version>
     <picocli.version>4.7.7</picocli.version>
-    <preact.version>10.28.0</preact.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <!-- 10.26.5 to 10.28.1 have CVE-2026-22028, and no release with the fix has a WebJar. -->
+    <preact.version>10.26.4</preact.version>
     <uplot.version>1.6.30</uplot.version>
     <spotbugs-annotations.version>4.9.3</spotbugs-annotations.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -179,6 +181,8 @@
           <exclusion><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId></exclusion>
         </exclusions>
       </dependency>
+      <!-- Curator asks for a release with CVE-2026-102554. -->
+      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
       <dependency><groupId>org.apache.curator</groupId><artifactId>curator-framework</artifactId><version>${curator.version}</version></dependency>
       <dependency><groupId>org.apache.curator</groupId><artifactId>curator-client</artifactId><version>${curator.version}</version></dependency>
       <dependency><groupId>org.apache.curator</groupId><artifactId>curator-test</artifactId><version>${curator.version}</version></dependency>

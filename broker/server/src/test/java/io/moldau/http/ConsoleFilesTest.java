@@ -71,6 +71,15 @@ class ConsoleFilesTest {
         }
     }
 
+    /** CVE-2026-22028: JSON can give an object the constructor null, but not undefined. */
+    @Test
+    void preactTakesNoJsonForAnElement() {
+        assertThat(Pattern.compile("if\\(void 0!==\\w+\\.constructor\\)return null")
+                        .matcher(text(files.get(Query.parse("/lib/preact.js"))))
+                        .find())
+                .isTrue();
+    }
+
     private static String typeOf(String path) {
         return switch (path.substring(path.lastIndexOf('.') + 1)) {
             case "js" -> "text/javascript";
