@@ -22,7 +22,7 @@ import org.slf4j.helpers.MessageFormatter;
  */
 final class RepeatLimit extends TurboFilter {
     static final int WINDOW_SECONDS = 10;
-    static final int EQUAL_LINES = 10;
+    static final int EQUAL_LINES = 3;
     static final int SIMILAR_LINES = 200;
 
     /** Bounds the memory of a window. */

@@ -38,10 +38,10 @@ class RepeatLimitTest {
         api.warn("cannot auto-create topic {}", "offsets");
 
         assertThat(lines())
-                .hasSize(13)
+                .hasSize(6)
                 .endsWith(
                         "[WARN] cannot auto-create topic orders",
-                        "[WARN] omitted 10990 lines within 10 s such as: cannot auto-create topic offsets",
+                        "[WARN] omitted 10997 lines within 10 s such as: cannot auto-create topic offsets",
                         "[WARN] cannot auto-create topic offsets");
     }
 
