@@ -35,6 +35,7 @@ import io.moldau.cli.kafka.KafkaCluster;
 import io.moldau.cli.kafka.KafkaConfigs;
 import io.moldau.cli.kafka.KafkaConsoleConsumer;
 import io.moldau.cli.kafka.KafkaConsoleProducer;
+import io.moldau.cli.kafka.KafkaConsoleShareConsumer;
 import io.moldau.cli.kafka.KafkaConsumerGroups;
 import io.moldau.cli.kafka.KafkaConsumerPerfTest;
 import io.moldau.cli.kafka.KafkaDelegationTokens;
@@ -49,6 +50,7 @@ import io.moldau.cli.kafka.KafkaMetadataQuorum;
 import io.moldau.cli.kafka.KafkaProducerPerfTest;
 import io.moldau.cli.kafka.KafkaReassignPartitions;
 import io.moldau.cli.kafka.KafkaReplicaVerification;
+import io.moldau.cli.kafka.KafkaShareGroups;
 import io.moldau.cli.kafka.KafkaTopics;
 import io.moldau.cli.kafka.KafkaTransactions;
 import io.moldau.cli.kafka.KafkaVerifiableConsumer;
@@ -347,6 +349,8 @@ final class Commands {
                 .add("kafka-features", "", c -> new KafkaFeatures(c, admins))
                 .add("kafka-get-offsets", "", c -> new KafkaGetOffsets(c, admins))
                 .add("kafka-groups", "", c -> new KafkaGroups(c, admins))
+                .add("kafka-share-groups", "", c -> new KafkaShareGroups(c, admins))
+                .add("kafka-console-share-consumer", "", KafkaConsoleShareConsumer::new)
                 .add("kafka-broker-api-versions", "", c -> new KafkaBrokerApiVersions(c, admins))
                 .add("kafka-dump-log", "", KafkaDumpLog::new)
                 .add("kafka-producer-perf-test", "", KafkaProducerPerfTest::new)
