@@ -76,6 +76,8 @@ class TierOffStoriesTest {
     private void tierAndRest() {
         tier(1);
         writer.finish();
+        until(writer::isDone, "the last records");
+        untilAll(log -> log.segmentCount() == 1, "the last uploads");
         world.runFor(1_000);
     }
 
@@ -309,6 +311,7 @@ class TierOffStoriesTest {
         long border = log(full).localStartOffset();
         full.disks().forEach(disk -> disk.limitSpace(9L << 30));
         set(TopicTiering.ENABLE, "false");
+        until(() -> !log(leader()).tier().isMarked(), "the leader's records");
         world.runFor(2_000);
         assertThat(obstacles(full))
                 .singleElement()

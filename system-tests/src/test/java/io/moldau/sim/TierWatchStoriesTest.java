@@ -113,21 +113,23 @@ class TierWatchStoriesTest {
     }
 
     @Test
-    void aLostObjectShowsWhileAReaderWaitsForIt() {
+    void aLostObjectShowsFromItsFirstReaderUntilItIsBack() {
         String key = world.bucket().keys("topics/").stream()
                 .filter(each -> each.endsWith(".log"))
                 .findFirst()
                 .orElseThrow();
         world.timeline().afterEachEvent(() -> {}); // the bucket loses records
+        byte[] object = world.bucket().bytes(key);
         world.bucket().remove(key);
         var first = new RemoteRecords.Query(0, 1, true, true, false);
         broker().partitions().shardOf(ORDERS).loop().execute(() -> {
             var unused = log().tier().records().read(first, () -> {});
         });
-        awaitAlarm(TierAlarms.FAILING, true);
+        awaitAlarm(TierAlarms.LOST, true);
 
-        assertThat(row("failure")).contains("reading fails: ", key);
-        awaitAlarm(TierAlarms.FAILING, false);
+        assertThat(row("failure")).contains(key, "is missing");
+        world.bucket().put(key, object);
+        awaitAlarm(TierAlarms.LOST, false);
     }
 
     @Test

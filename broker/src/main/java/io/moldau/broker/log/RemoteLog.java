@@ -21,4 +21,9 @@ public interface RemoteLog {
     CompletableFuture<@Nullable Tail> tail();
 
     RemoteRecords records();
+
+    /** The checks of its objects; null if it has none. */
+    default @Nullable RemoteCopy copy() {
+        return null;
+    }
 }

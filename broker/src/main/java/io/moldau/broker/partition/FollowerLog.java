@@ -2,6 +2,7 @@ package io.moldau.broker.partition;
 
 import io.moldau.broker.log.EpochEnd;
 import io.moldau.broker.log.Log;
+import io.moldau.broker.log.RemoteCopy;
 import io.moldau.broker.log.RemoteLog;
 import io.moldau.broker.partition.ReadResult.DivergingEpoch;
 import io.moldau.config.TopicTiering;
@@ -291,7 +292,25 @@ public final class FollowerLog {
             if (tail == null || !stillWanted.getAsBoolean() || tail.endOffset() <= Math.max(lastKept, startOfLeader)) {
                 return CompletableFuture.completedFuture(false);
             }
-            return restartAt(tail, Math.max(leaderStart.orderedPartOf(startOfLeader), tail.startOffset()), stillWanted);
+            long start = Math.max(leaderStart.orderedPartOf(startOfLeader), tail.startOffset());
+            return maySkip(remote.copy(), startOfLeader >= 0, stillWanted)
+                    .thenCompose(may -> may && stillWanted.getAsBoolean()
+                            ? restartAt(tail, start, stillWanted)
+                            : CompletableFuture.completedFuture(false));
+        });
+    }
+
+    /** A log whose records the bucket does not show is set aside. An empty one copies what the bucket has lost, if it can. */
+    private CompletableFuture<Boolean> maySkip(
+            @Nullable RemoteCopy copy, boolean leaderLacks, BooleanSupplier stillWanted) {
+        if (copy == null || log.sizeInBytes() == 0) {
+            return copy == null || leaderLacks ? CompletableFuture.completedFuture(true) : copy.isWhole();
+        }
+        return copy.againstDeletion().thenApply(objection -> {
+            if (stillWanted.getAsBoolean()) {
+                objection.ifPresent(onDiverged);
+            }
+            return objection.isEmpty();
         });
     }
 

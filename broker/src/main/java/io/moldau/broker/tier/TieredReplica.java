@@ -1,10 +1,12 @@
 package io.moldau.broker.tier;
 
 import io.moldau.broker.log.Log;
+import io.moldau.broker.log.RemoteCopy;
 import io.moldau.broker.log.RemoteLog;
 import io.moldau.broker.log.RemoteRecords;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.broker.partition.Partition;
+import io.moldau.broker.tier.bucket.LostRecordsException;
 import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.RemotePartition;
 import io.moldau.config.RemoteConfig;
@@ -14,11 +16,13 @@ import io.moldau.protocol.transport.client.Backoff;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -35,8 +39,15 @@ public final class TieredReplica implements RemoteLog {
      *
      * @param sinceMs the first of the consecutive failures, on the wall clock
      * @param retryMs on the monotonic clock
+     * @param isLoss whether the store answers, and lacks records
      */
-    public record Failure(String duty, String reason, int count, long sinceMs, long retryMs) {}
+    public record Failure(String duty, String reason, int count, long sinceMs, long retryMs, boolean isLoss) {
+
+        /** One that is no loss. */
+        public Failure(String duty, String reason, int count, long sinceMs, long retryMs) {
+            this(duty, reason, count, sinceMs, retryMs, false);
+        }
+    }
 
     private final Partition partition;
     private final RemotePartition objects;
@@ -47,6 +58,8 @@ public final class TieredReplica implements RemoteLog {
     private @Nullable Supplier<RemoteRecords> readerSource;
     private @Nullable RemoteRecords reader;
     private Runnable onRetired = () -> {};
+    private @Nullable RemoteCopy copy;
+    private final Queue<Runnable> submitted = new ArrayDeque<>(0);
     private int next;
     private boolean busy;
     private boolean ended;
@@ -72,6 +85,16 @@ public final class TieredReplica implements RemoteLog {
             reader = Objects.requireNonNull(readerSource).get();
         }
         return reader;
+    }
+
+    /** Takes the checks of its objects. */
+    public void checkWith(RemoteCopy checks) {
+        copy = checks;
+    }
+
+    @Override
+    public @Nullable RemoteCopy copy() {
+        return copy;
     }
 
     public Partition partition() {
@@ -173,8 +196,26 @@ public final class TieredReplica implements RemoteLog {
         return stored;
     }
 
+    /** Runs a step once, as soon as no other one runs. Fails with an {@link IOException} if the replica ends before. */
+    public <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> step) {
+        var turn = new CompletableFuture<Boolean>();
+        submitted.add(() -> turn.complete(true));
+        loop().execute(this::work);
+        return turn.thenCompose(begun -> ended
+                        ? CompletableFuture.<T>failedFuture(new IOException("the broker no longer serves the replica"))
+                        : step.get())
+                .whenComplete((result, error) -> loop().execute(() -> {
+                    busy = false;
+                    work();
+                }));
+    }
+
     /** Begins the next step that is due, unless one is running. */
     public void work() {
+        if (!busy && !submitted.isEmpty()) {
+            busy = true;
+            submitted.remove().run();
+        }
         for (int asked = 0; asked < duties.size() && !busy && !ended; asked++) {
             Duty duty = duties.get(next);
             next = (next + 1) % duties.size();
@@ -230,7 +271,13 @@ public final class TieredReplica implements RemoteLog {
         long sinceMs = last == null ? ports.clock().wallMs() : last.sinceMs();
         failures.put(
                 duty,
-                new Failure(duty.name(), reason, count, sinceMs, ports.clock().monotonicMs() + delayMs));
+                new Failure(
+                        duty.name(),
+                        reason,
+                        count,
+                        sinceMs,
+                        ports.clock().monotonicMs() + delayMs,
+                        cause instanceof LostRecordsException));
         loop().schedule(delayMs, this::work);
     }
 

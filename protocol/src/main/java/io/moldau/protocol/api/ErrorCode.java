@@ -60,7 +60,7 @@ public enum ErrorCode {
     TRANSACTIONAL_ID_AUTHORIZATION_FAILED(53, "not authorised for this transactional id"),
     SECURITY_DISABLED(54, "this cluster has no authorizer"),
     OPERATION_NOT_ATTEMPTED(55, "not tried, because another part of the request failed"),
-    KAFKA_STORAGE_ERROR(56, Retry.MAY_HELP, "the disk that holds the log has failed"),
+    KAFKA_STORAGE_ERROR(56, Retry.MAY_HELP, "the broker cannot use the disk or the bucket that holds the records"),
     LOG_DIR_NOT_FOUND(57, "the broker has no such log directory"),
     SASL_AUTHENTICATION_FAILED(58, "the credentials were not accepted"),
     UNKNOWN_PRODUCER_ID(59, "the broker has no state of this producer any more"),

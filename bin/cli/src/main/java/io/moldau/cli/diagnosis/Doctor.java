@@ -106,7 +106,10 @@ public final class Doctor extends ClusterCommand {
             console.err()
                     .println(
                             findings.isEmpty()
-                                    ? "Nothing is wrong with " + facts.summary()
+                                    ? (gaps.isEmpty()
+                                                    ? "Nothing is wrong with "
+                                                    : "Not everything could be examined; the rest has no finding in ")
+                                            + facts.summary()
                                     : findings.size()
                                             + (findings.size() == 1 ? " finding in " : " findings in ")
                                             + facts.summary());

@@ -106,7 +106,9 @@ final class Audit {
             Log log = partition.log();
             OffsetRange offsets = plan.offsets().apply(log);
             if (offsets != null
-                    && (log.segmentCount() > 1 || log.integrity().quarantine().toAudit() != null)) {
+                    && (log.segmentCount() > 1
+                            || ReplicaAudit.usesBucket(log)
+                            || log.integrity().quarantine().toAudit() != null)) {
                 targets.add(new Target(
                         log,
                         offsets,

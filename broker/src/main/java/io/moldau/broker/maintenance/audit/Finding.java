@@ -19,6 +19,8 @@ record Finding(TopicPartition partition, long baseOffset, OffsetRange offsets, R
         /** A replica that may have the records does not provide them now, or there is no room for them. */
         WAITING,
         NO_HEALTHY_COPY,
+        /** The bucket lacks an object, and this replica cannot upload it again. */
+        LOST_IN_BUCKET,
         UNDECIDED,
         NOT_AUDITED;
 

@@ -4,10 +4,13 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.LogIntegrity.Sealed;
+import io.moldau.broker.log.RemoteCopy;
+import io.moldau.broker.log.RemoteLog;
 import io.moldau.broker.log.clean.CleanerThrottle;
 import io.moldau.broker.log.recovery.SegmentRecovery;
 import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.maintenance.audit.Finding.Result;
+import io.moldau.config.TopicTiering;
 import io.moldau.protocol.api.ApiException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -63,22 +66,57 @@ final class ReplicaAudit {
      */
     CompletableFuture<Void> run(OffsetRange wanted) {
         everySegment = wanted.equals(OffsetRange.ALL);
-        return completedFuture(wanted).thenCompose(this::auditAll).exceptionally(error -> {
-            Throwable cause = AuditSteps.causeOf(error);
-            if (!(cause instanceof ApiException || cause instanceof AuditSteps.Outdated)) {
-                throw new CompletionException(cause);
-            }
-            if (!steps.context().isClosed() && !steps.isCancelled().getAsBoolean()) {
-                OffsetRange offsets = wanted.from(log.localStartOffset()).below(log.endOffset());
-                listener.onFinding(new Finding(
-                        log.partition(),
-                        offsets.start(),
-                        offsets,
+        return completedFuture(wanted)
+                .thenCompose(this::auditAll)
+                .thenCompose(done -> auditBucket())
+                .exceptionally(error -> {
+                    Throwable cause = AuditSteps.causeOf(error);
+                    if (!(cause instanceof ApiException || cause instanceof AuditSteps.Outdated)) {
+                        throw new CompletionException(cause);
+                    }
+                    if (!steps.context().isClosed() && !steps.isCancelled().getAsBoolean()) {
+                        OffsetRange offsets =
+                                wanted.from(log.localStartOffset()).below(log.endOffset());
+                        listener.onFinding(new Finding(
+                                log.partition(),
+                                offsets.start(),
+                                offsets,
+                                Result.NOT_AUDITED,
+                                String.valueOf(cause.getMessage())));
+                    }
+                    return null;
+                });
+    }
+
+    static boolean usesBucket(Log log) {
+        return log.tier().hasRemoteRecords() || TopicTiering.of(log.config()).enabled();
+    }
+
+    private CompletableFuture<Void> auditBucket() {
+        RemoteLog remote =
+                everySegment && usesBucket(log) && !steps.isCancelled().getAsBoolean()
+                        ? log.tier().remote()
+                        : null;
+        RemoteCopy copy = remote == null ? null : remote.copy();
+        if (copy == null) {
+            return completedFuture(null);
+        }
+        return copy.audit().handle((losses, error) -> {
+            if (error == null) {
+                losses.forEach(loss -> report(
+                        loss.offsets(), loss.isRepaired() ? Result.REPAIRED : Result.LOST_IN_BUCKET, loss.detail()));
+            } else if (!steps.context().isClosed()) {
+                report(
+                        new OffsetRange(log.logStartOffset(), log.endOffset()),
                         Result.NOT_AUDITED,
-                        String.valueOf(cause.getMessage())));
+                        "the bucket's objects: " + AuditSteps.causeOf(error).getMessage());
             }
             return null;
         });
+    }
+
+    private void report(OffsetRange offsets, Result result, String detail) {
+        listener.onFinding(new Finding(log.partition(), offsets.start(), offsets, result, detail));
     }
 
     private CompletableFuture<Void> auditAll(OffsetRange wanted) {

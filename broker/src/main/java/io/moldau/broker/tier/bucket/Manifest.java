@@ -159,6 +159,10 @@ public record Manifest(
         return with(copy -> copy.setAside = List.copyOf(all));
     }
 
+    public Manifest withGeneration(long value) {
+        return with(copy -> copy.generation = value);
+    }
+
     public Manifest withReleasing(boolean value) {
         return with(copy -> copy.releasing = value);
     }

@@ -3,14 +3,19 @@ package io.moldau.broker.tier.bucket;
 import io.moldau.broker.log.segment.AbortedTransaction;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.broker.log.segment.TransactionIndex;
+import java.io.EOFException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -158,22 +163,50 @@ public record RemotePartition(Bucket bucket, String directory) {
 
     /** The keys of the objects in the directory, from all pages of its listing. */
     public CompletableFuture<List<String>> listAll() {
-        var all = new CompletableFuture<List<String>>();
-        list(null, new ArrayList<>(), all);
+        List<String> keys = new ArrayList<>();
+        return list(object -> keys.add(object.key())).thenApply(listed -> keys);
+    }
+
+    /** The objects in the directory, by their names. */
+    public CompletableFuture<Map<String, ObjectStore.Entry>> entries() {
+        Map<String, ObjectStore.Entry> all = new TreeMap<>();
+        return list(object -> all.put(nameOf(object), object)).thenApply(listed -> all);
+    }
+
+    /** The name of an object of the directory. */
+    public String nameOf(ObjectStore.Entry object) {
+        return object.key().substring(directory.length());
+    }
+
+    /** Downloads a range of a segment's records, of at least one byte, for its CRC-32C; empty if the bucket lacks it. */
+    public CompletableFuture<OptionalLong> checksumOf(RemoteSegment segment, long position, long bytes) {
+        var sink = new ChecksumSink();
+        return bucket.call(store -> store.download(key(segment, SegmentFiles.LOG), position, bytes, sink, 0))
+                .thenApply(done -> OptionalLong.of(sink.checksum()))
+                .exceptionallyCompose(error ->
+                        error.getCause() instanceof FileNotFoundException || error.getCause() instanceof EOFException
+                                ? CompletableFuture.completedFuture(OptionalLong.empty())
+                                : CompletableFuture.failedFuture(error));
+    }
+
+    /** Passes each object in the directory, from all pages of its listing. */
+    public CompletableFuture<Boolean> list(Consumer<ObjectStore.Entry> action) {
+        var all = new CompletableFuture<Boolean>();
+        list(null, action, all);
         return all;
     }
 
-    private void list(@Nullable String from, List<String> keys, CompletableFuture<List<String>> all) {
+    private void list(@Nullable String from, Consumer<ObjectStore.Entry> action, CompletableFuture<Boolean> all) {
         var unused = bucket.call(store -> store.list(directory, false, from)).whenComplete((page, error) -> {
             if (error != null) {
                 all.completeExceptionally(error);
                 return;
             }
-            page.objects().forEach(object -> keys.add(object.key()));
+            page.objects().forEach(action);
             if (page.next() == null) {
-                all.complete(keys);
+                all.complete(true);
             } else {
-                list(page.next(), keys, all);
+                list(page.next(), action, all);
             }
         });
     }

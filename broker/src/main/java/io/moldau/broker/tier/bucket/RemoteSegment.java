@@ -1,5 +1,6 @@
 package io.moldau.broker.tier.bucket;
 
+import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.log.segment.SegmentFiles;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -43,6 +44,10 @@ public record RemoteSegment(
             long crc32c,
             int aborted) {
         this(name, baseOffset, endOffset, sizeInBytes, maxTimestampMs, lastAppendMs, crc32c, aborted, List.of());
+    }
+
+    public OffsetRange offsets() {
+        return new OffsetRange(baseOffset, endOffset);
     }
 
     /** The suffixes of its objects other than the {@code .log}. */

@@ -12,6 +12,7 @@ import io.moldau.broker.tier.TieredReplica;
 import io.moldau.broker.tier.bucket.BucketUse;
 import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.upload.Lineage;
+import io.moldau.broker.tier.upload.Salvage;
 import io.moldau.config.RemoteConfig;
 import java.io.IOException;
 import java.util.List;
@@ -63,7 +64,10 @@ public final class StartCheck implements Duty {
             return null;
         }
         known = replica.manifests().known();
-        return replica.objects().manifest().thenCompose(stored -> {
+        // The claim, which rebuilds a lost manifest otherwise, waits for the start.
+        CompletableFuture<?> salvaged =
+                !isOrdered() && replica.manifests().leaderEpoch() >= 0 ? Salvage.read(replica) : completedFuture(true);
+        return salvaged.thenCompose(done -> replica.objects().manifest()).thenCompose(stored -> {
             dueMs = nowMs() + replica.ports().config().get().intervalMs();
             return mayChange() ? compare(stored == null ? null : stored.manifest()) : completedFuture(false);
         });
@@ -122,7 +126,8 @@ public final class StartCheck implements Duty {
                 .thenCompose(noted -> noted
                         ? failedFuture(new IOException(replica.ports().store().name()
                                 + " lacks the manifest, which may list records below offset " + start + ". Check "
-                                + RemoteConfig.URL + "; if they are lost, delete the records before that offset"))
+                                + RemoteConfig.URL
+                                + "; only if the objects are lost as well, delete the records before that offset"))
                         : settle());
     }
 

@@ -19,6 +19,7 @@ import io.moldau.broker.tier.bucket.BucketUse;
 import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.RemotePartition;
 import io.moldau.broker.tier.upload.Lineage;
+import io.moldau.broker.tier.upload.Salvage;
 import io.moldau.config.RemoteConfig;
 import io.moldau.config.TopicTiering;
 import io.moldau.protocol.api.TopicPartition;
@@ -180,7 +181,9 @@ public final class Resumption implements Duty {
             continuity.setAdopted(adopted);
             return whileAwaited(
                     awaited,
-                    replica.manifests().read(),
+                    continuity.insists()
+                            ? Salvage.read(replica)
+                            : replica.manifests().read(),
                     manifest -> manifest == null ? withoutManifest(awaited) : compare(awaited, manifest));
         });
     }

@@ -10,11 +10,11 @@ import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.tier.Duty;
 import io.moldau.broker.tier.ManifestKeeper;
 import io.moldau.broker.tier.TieredReplica;
+import io.moldau.broker.tier.bucket.LostRecordsException;
 import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.ManifestPage;
 import io.moldau.broker.tier.bucket.RemotePartition;
 import io.moldau.broker.tier.bucket.RemoteSegment;
-import io.moldau.config.RemoteConfig;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -64,7 +64,7 @@ final class Claim implements Duty {
         } else if (manifests.claimed() != null || (readEpoch == epoch && awaitsRestore(manifests.known()))) {
             return null;
         }
-        return manifests.read().thenCompose(found -> {
+        return read().thenCompose(found -> {
             readEpoch = epoch;
             if (!stillLeads(epoch) || awaitsRestore(found)) {
                 return completedFuture(null);
@@ -86,6 +86,11 @@ final class Claim implements Duty {
         }
     }
 
+    /** An empty log has had its look at the objects before it began to lead, if it needed one. */
+    private CompletableFuture<@Nullable Manifest> read() {
+        return log.endOffset() == 0 ? manifests.read() : Salvage.read(replica);
+    }
+
     private boolean stillLeads(int epoch) {
         return manifests.leaderEpoch() == epoch && Tiering.isInCharge(replica);
     }
@@ -103,7 +108,7 @@ final class Claim implements Duty {
      * the settings.
      */
     private CompletableFuture<?> agreeUnconfirmed(int epoch) {
-        return manifests.read().thenCompose(found -> {
+        return read().thenCompose(found -> {
             if (manifests.leaderEpoch() != epoch || awaitsRestore(found)) {
                 agreedEpoch = epoch;
                 return completedFuture(null);
@@ -224,17 +229,21 @@ final class Claim implements Duty {
                 .thenCompose(all -> objects.segmentsOf(own.page()).thenCompose(revived -> {
                     List<RemoteSegment> kept = new ArrayList<>(below(all, border));
                     long start = Math.max(found.startOffset(), log.logStartOffset());
+                    List<RemoteSegment> others = all.subList(kept.size(), all.size());
+                    if (border <= log.logStartOffset()) {
+                        kept.clear();
+                    }
                     if ((kept.isEmpty() ? start : kept.get(kept.size() - 1).endOffset()) < border) {
                         return lacks(common);
                     }
-                    List<RemoteSegment> others = all.subList(kept.size(), all.size());
+                    long unchangedEnd = kept.isEmpty() ? -1 : border;
                     kept.addAll(revived);
                     List<Manifest.SetAside> rest = found.setAside().stream()
                             .filter(each -> !each.equals(own))
                             .toList();
                     // Stored on its own, so that the next round finds the pages and compares again.
                     return setAside(found.withSetAside(rest), others, common)
-                            .thenCompose(next -> manifests.write(listing(next, kept, border)
+                            .thenCompose(next -> manifests.write(listing(next, kept, unchangedEnd)
                                     .withOffsets(
                                             Math.min(start, log.logStartOffset()),
                                             own.page().endOffset(),
@@ -277,12 +286,17 @@ final class Claim implements Duty {
     }
 
     private <T> CompletableFuture<T> lacks(long offset) {
-        return lacks(offset, log.localStartOffset());
+
+        Manifest known = manifests.known();
+        long localStart = log.localStartOffset();
+        long held = known == null
+                ? localStart
+                : Lineage.heldFrom(known, log.epochs().entries(), localStart);
+        return lacks(offset, held > offset ? held : localStart);
     }
 
     private <T> CompletableFuture<T> lacks(long offset, long end) {
-        return failedFuture(new IOException(replica.ports().store().name() + " lacks "
-                + new OffsetRange(offset, end) + ", which have left the disk. Check " + RemoteConfig.URL
-                + "; if they are lost, delete the records before offset " + end));
+        return failedFuture(new LostRecordsException(replica.ports().store().name() + " lacks "
+                + new OffsetRange(offset, end) + ", which have left the disk"));
     }
 }

@@ -1,38 +1,26 @@
 package io.moldau.broker.tier.upload;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.moldau.broker.log.Log;
-import io.moldau.broker.log.segment.LogSlice;
-import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.tier.TieredReplica;
 import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.RemoteSegment;
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.zip.CRC32C;
 
 /**
  * Compares the bucket's segments with a leader's log by their checksums: a copy of the cluster writes other records under
  * the same leader epochs. On the partition's loop; used once.
  */
 final class ContentCheck {
-    /** A step occupies a background thread, for which flushes may wait. */
-    private static final int STEP_BYTES = 4 << 20;
 
     private final TieredReplica replica;
     private final Log log;
-    private final int leaderEpoch;
-    private final CRC32C crc = new CRC32C();
-    private final ByteBuffer buffer = ByteBuffer.allocate(64 * 1024);
 
     ContentCheck(TieredReplica replica) {
         this.replica = replica;
         this.log = replica.log();
-        this.leaderEpoch = replica.manifests().leaderEpoch();
     }
 
     /**
@@ -62,48 +50,6 @@ final class ContentCheck {
     }
 
     private CompletableFuture<Boolean> isInLog(RemoteSegment segment, long limit) {
-        if (segment.endOffset() > limit || segment.baseOffset() < log.logStartOffset()) {
-            return completedFuture(false);
-        }
-        crc.reset();
-        return sum(segment.baseOffset(), segment.endOffset()).thenApply(done -> crc.getValue() == segment.crc32c());
-    }
-
-    /** Adds the batches between two offsets. Another replica may have uploaded them, whose segments end elsewhere. */
-    private CompletableFuture<Boolean> sum(long from, long end) {
-        if (from >= end) {
-            return completedFuture(true);
-        } else if (replica.manifests().leaderEpoch() != leaderEpoch) {
-            return failedFuture(new IOException("the leader has changed"));
-        }
-        long next = log.describeSegments(Segment::endOffset).stream()
-                .filter(each -> each > from)
-                .reduce(end, Math::min);
-        LogSlice slice = log.read(from, Integer.MAX_VALUE, next, true);
-        var read = new CompletableFuture<Boolean>();
-        read(slice, 0, read);
-        return read.whenComplete((done, error) -> slice.close()).thenCompose(done -> sum(next, end));
-    }
-
-    private void read(LogSlice slice, int from, CompletableFuture<Boolean> read) {
-        int end = from + Math.min(STEP_BYTES, slice.sizeInBytes() - from);
-        replica.ports().background().run(() -> add(slice, from, end), replica.loop(), (added, error) -> {
-            if (error != null) {
-                read.completeExceptionally(error);
-            } else if (end < slice.sizeInBytes()) {
-                read(slice, end, read);
-            } else {
-                read.complete(true);
-            }
-        });
-    }
-
-    /** Blocks. */
-    private boolean add(LogSlice slice, int from, int end) throws IOException {
-        for (long at = from; at < end; at += buffer.capacity()) {
-            slice.read((int) at, buffer.clear());
-            crc.update(buffer.flip());
-        }
-        return true;
+        return segment.endOffset() > limit ? completedFuture(false) : LocalBytes.hasAll(replica, List.of(segment));
     }
 }

@@ -1,27 +1,37 @@
 package io.moldau.broker.tier.upload;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.tier.Duty;
 import io.moldau.broker.tier.TieredReplica;
+import io.moldau.broker.tier.bucket.LostRecordsException;
 import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.config.RemoteConfig;
 import io.moldau.config.TopicTiering;
 import io.moldau.protocol.runtime.Clock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes a replica's segments that are beyond the topic's local limits, once a manifest proves their upload. */
+/** Deletes a replica's segments that are beyond the topic's local limits, once the bucket has shown them. */
 final class LocalRetention implements Duty {
     /** A follower that waits for an upload reads the manifest after doubling pauses, up to this many passes. */
     private static final int MAX_PAUSE_PASSES = 120;
 
+    /** A proof reads the segments, and uploads wait meanwhile. So a step takes one segment, or up to this many bytes. */
+    private static final long STEP_BYTES = 64 << 20;
+
     private final TieredReplica replica;
     private final Log log;
     private final Wakeup wakeup;
+    private final CopyProof proof;
+
+    /** Whether the last step has ended without a proof. */
+    private boolean unproven;
 
     /** The end of the segments that were due at the last read, and the pause after it on the monotonic clock. */
     private long askedEnd = -1;
@@ -48,7 +58,8 @@ final class LocalRetention implements Duty {
         }
     }
 
-    LocalRetention(TieredReplica replica) {
+    LocalRetention(TieredReplica replica, CopyProof proof) {
+        this.proof = proof;
         this.replica = replica;
         this.log = replica.log();
         this.wakeup = new Wakeup(replica);
@@ -82,13 +93,14 @@ final class LocalRetention implements Duty {
         }
         int truncations = log.integrity().truncations();
         int interruptionsBefore = interruptions;
+        BooleanSupplier holds = () -> Tiering.isOn(replica)
+                && interruptions == interruptionsBefore
+                && truncations == log.integrity().truncations();
         return replica.manifests().read().thenCompose(manifest -> {
             pause(dueEnd);
-            return manifest != null
-                            && Tiering.isOn(replica)
-                            && interruptions == interruptionsBefore
-                            && truncations == log.integrity().truncations()
-                    ? deleteProven(manifest, allowedEnd)
+            unproven = false;
+            return manifest != null && holds.getAsBoolean()
+                    ? deleteProven(manifest, allowedEnd, holds)
                     : completedFuture(0);
         });
     }
@@ -150,7 +162,7 @@ final class LocalRetention implements Duty {
             Manifest claimed = replica.manifests().claimed();
             return claimed != null && provenEnd(claimed) >= firstEnd;
         }
-        return dueEnd != askedEnd || isPauseOver();
+        return unproven || dueEnd != askedEnd || isPauseOver();
     }
 
     private boolean isPauseOver() {
@@ -180,23 +192,41 @@ final class LocalRetention implements Duty {
                 : -1;
     }
 
-    private CompletableFuture<Integer> deleteProven(Manifest manifest, long dueEnd) {
+    private CompletableFuture<Integer> deleteProven(Manifest manifest, long dueEnd, BooleanSupplier holds) {
         long provenEnd = provenEnd(manifest);
         if (provenEnd < 0) {
             return completedFuture(0);
         }
         log.tier().setUploadedEnd(provenEnd);
-        return log.tier()
-                .deleteLocalBelow(Math.min(dueEnd, provenEnd), log.config().segments())
-                .thenApply(deleted -> {
-                    if (deleted > 0) {
-                        // The uploads move, so the next ones are near.
-                        pauseMs =
-                                Math.min(pauseMs, replica.ports().config().get().retryMs());
-                        pausedUntilMs = replica.ports().clock().monotonicMs() + pauseMs;
-                    }
-                    return deleted;
-                });
+        long limit = Math.min(dueEnd, provenEnd);
+        long end = -1;
+        long bytes = 0;
+        for (Local each : log.describeSegments(Local::of)) {
+            if (each.endOffset() <= limit && bytes < STEP_BYTES) {
+                end = each.endOffset();
+                bytes += each.sizeInBytes();
+            }
+        }
+        unproven = true;
+        return proof.upTo(manifest, end).thenCompose(shown -> {
+            String objection = shown.objection();
+            unproven = objection != null;
+            return (holds.getAsBoolean() ? delete(shown.endOffset()) : completedFuture(0))
+                    .thenCompose(deleted -> objection == null
+                            ? completedFuture(deleted)
+                            : failedFuture(new LostRecordsException(objection + "; the disk keeps its segments")));
+        });
+    }
+
+    private CompletableFuture<Integer> delete(long endOffset) {
+        return log.tier().deleteLocalBelow(endOffset, log.config().segments()).thenApply(deleted -> {
+            if (deleted > 0) {
+                // The uploads move, so the next ones are near.
+                pauseMs = Math.min(pauseMs, replica.ports().config().get().retryMs());
+                pausedUntilMs = replica.ports().clock().monotonicMs() + pauseMs;
+            }
+            return deleted;
+        });
     }
 
     @Override

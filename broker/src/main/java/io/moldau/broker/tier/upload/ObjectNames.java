@@ -37,4 +37,18 @@ final class ObjectNames {
         Matcher parts = NAME.matcher(name);
         return parts.matches() && Long.parseLong(parts.group(1)) <= manifest.generation();
     }
+
+    /** The generation in the name of a segment's object or a page; −1 for any other name. */
+    static long generationOf(String name) {
+        Matcher parts = NAME.matcher(name);
+        return parts.matches() ? Long.parseLong(parts.group(1)) : -1;
+    }
+
+    /** The base offset in the name of a segment's records; −1 for any other name. */
+    static long baseOffsetOf(String name) {
+        return name.endsWith(SegmentFiles.LOG) && generationOf(name) >= 0
+                ? SegmentFiles.offsetOf(name.substring(0, name.indexOf('-')) + SegmentFiles.LOG, SegmentFiles.LOG)
+                        .orElse(-1)
+                : -1;
+    }
 }

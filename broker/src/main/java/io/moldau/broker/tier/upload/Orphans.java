@@ -26,6 +26,7 @@ public final class Orphans implements Duty {
 
     private final TieredReplica replica;
     private final Turn turn;
+    private final Runnable onMissing;
     private boolean requested;
     private boolean repeats;
 
@@ -35,7 +36,9 @@ public final class Orphans implements Duty {
     /** Of the manifest at the last sweep without a cause. An idle partition gets one such sweep. */
     private long rareGeneration;
 
-    Orphans(TieredReplica replica, Turns turns) {
+    /** @param onMissing runs if a sweep has not seen every object that the manifest lists */
+    Orphans(TieredReplica replica, Turns turns, Runnable onMissing) {
+        this.onMissing = onMissing;
         this.replica = replica;
         this.turn = new Turn(replica, turns);
         this.sweptMs = replica.ports().clock().monotonicMs();
@@ -72,7 +75,7 @@ public final class Orphans implements Duty {
         }
         return turn.take(
                 0,
-                () -> sweep(replica).thenRun(() -> {
+                () -> sweep(replica, onMissing).thenRun(() -> {
                     repeats &= requested;
                     requested = false;
                     sweptMs = nowMs;
@@ -92,6 +95,10 @@ public final class Orphans implements Duty {
      * its generations begun anew.
      */
     public static CompletableFuture<Void> sweep(TieredReplica replica) {
+        return sweep(replica, () -> {});
+    }
+
+    private static CompletableFuture<Void> sweep(TieredReplica replica, Runnable onMissing) {
         RemotePartition objects = replica.objects();
         return objects.listAll()
                 .thenCompose(keys -> objects.bucket()
@@ -101,12 +108,16 @@ public final class Orphans implements Duty {
                                 .thenCompose(manifest -> manifest != null
                                                 && manifest.clusterId()
                                                         .equals(replica.ports().clusterId())
-                                        ? sweep(replica.objects(), manifest, keys, unfinished)
+                                        ? sweep(replica.objects(), manifest, keys, unfinished, onMissing)
                                         : completedFuture(null))));
     }
 
     private static CompletableFuture<Void> sweep(
-            RemotePartition objects, Manifest manifest, List<String> keys, List<ObjectStore.Unfinished> unfinished) {
+            RemotePartition objects,
+            Manifest manifest,
+            List<String> keys,
+            List<ObjectStore.Unfinished> unfinished,
+            Runnable onMissing) {
         List<ManifestPage> pages = Stream.concat(
                         manifest.pages().stream(), manifest.setAside().stream().map(Manifest.SetAside::page))
                 .toList();
@@ -115,6 +126,9 @@ public final class Orphans implements Duty {
             pages.forEach(page -> listed.add(objects.key(page.name())));
             Stream.concat(older.stream(), manifest.segments().stream())
                     .forEach(each -> listed.addAll(objects.keysOf(each)));
+            if (keys.stream().filter(listed::contains).count() < listed.size()) {
+                onMissing.run();
+            }
             List<String> orphans = keys.stream()
                     .filter(key -> !listed.contains(key) && isDecided(objects, manifest, key))
                     .toList();

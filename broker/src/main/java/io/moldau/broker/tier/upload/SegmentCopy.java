@@ -1,6 +1,5 @@
 package io.moldau.broker.tier.upload;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -31,9 +30,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -42,12 +39,11 @@ import org.jspecify.annotations.Nullable;
  * loop; used once.
  */
 final class SegmentCopy {
-    /** In the partition's directory; a start deletes it if a kill has left it. */
-    private static final String CUT_FILE = "remote-cut" + SegmentFiles.TEMPORARY;
 
     private final TieredReplica replica;
     private final RemotePartition objects;
     private final LogContext context;
+    private final DiskWork disk;
     private final Manifest basis;
     private final int leaderEpoch;
 
@@ -77,6 +73,7 @@ final class SegmentCopy {
         this.replica = replica;
         this.objects = replica.objects();
         this.context = replica.log().integrity().context();
+        this.disk = new DiskWork(replica);
         this.basis = basis;
         this.leaderEpoch = replica.manifests().leaderEpoch();
     }
@@ -105,8 +102,8 @@ final class SegmentCopy {
         Predicate<RecordBatch> hasWrongEpoch =
                 checksEpochs ? log.epochs().contradiction(log.compaction().mayHaveGaps()) : batch -> false;
         String path = local.segment().logPath();
-        return inDirectory(() -> Optional.ofNullable(localSnapshot(offsets.end())))
-                .thenCompose(snapshot -> withFile(
+        return disk.inDirectory(() -> Optional.ofNullable(localSnapshot(offsets.end())))
+                .thenCompose(snapshot -> disk.withFile(
                         path,
                         Disk.Access.READ,
                         file -> copy(
@@ -149,33 +146,68 @@ final class SegmentCopy {
                         : error);
     }
 
+    /**
+     * Writes the objects of a listed segment again, under their names. Leaves out a small one whose checksum differs.
+     *
+     * @param file has exactly the segment's bytes
+     */
+    CompletableFuture<Void> putBack(RemoteSegment segment, DiskFile file) {
+        List<AbortedTransaction> aborted = replica.log().abortedTransactions(segment.offsets());
+        var source = new Source(
+                0,
+                segment.sizeInBytes(),
+                segment.offsets(),
+                segment.lastAppendMs(),
+                aborted,
+                null,
+                gap -> true,
+                batch -> false);
+        return producersAt(segment.baseOffset())
+                .thenCompose(producers -> scan(file, source, producers)
+                        .thenCombine(
+                                disk.inDirectory(() -> Optional.ofNullable(localSnapshot(segment.endOffset()))),
+                                (scan, snapshot) -> List.of(
+                                        scan.offsetIndex(),
+                                        scan.timeIndex(),
+                                        snapshot.orElseGet(() -> bytesOf(producers.snapshot())),
+                                        TransactionIndex.format(aborted))))
+                .thenCompose(small -> putMatching(segment, small, aborted.size()))
+                .thenCompose(stored -> objects.bucket()
+                        .call(store ->
+                                store.upload(objects.key(segment, SegmentFiles.LOG), file, 0, segment.sizeInBytes())));
+    }
+
+    private CompletableFuture<Void> putMatching(RemoteSegment segment, List<byte[]> small, int aborted) {
+        List<CompletableFuture<Void>> requests = new ArrayList<>();
+        for (int i = 0; i < segment.smallSuffixes().size(); i++) {
+            String suffix = segment.smallSuffixes().get(i);
+            if (segment.matches(suffix, small.get(i))
+                    && (!suffix.equals(SegmentFiles.TXN_INDEX) || aborted == segment.aborted())) {
+                requests.add(put(segment, suffix, small.get(i)));
+            }
+        }
+        return CompletableFuture.allOf(requests.toArray(CompletableFuture<?>[]::new));
+    }
+
     /** Copies the batches of a remote segment below an offset, by way of a file. */
     CompletableFuture<RemoteSegment> cut(RemoteSegment whole, long endOffset) {
-        String path = context.directory() + "/" + CUT_FILE;
+
         var offsets = new OffsetRange(whole.baseOffset(), endOffset);
         return abortedOf(whole, endOffset)
-                .thenCompose(aborted -> withFile(
-                        path,
-                        Disk.Access.WRITE,
-                        file -> objects.bucket()
-                                .call(store -> store.download(
-                                        objects.key(whole, SegmentFiles.LOG), 0, whole.sizeInBytes(), file, 0))
-                                .thenCompose(downloaded -> copy(
-                                        file,
-                                        new Source(
-                                                0,
-                                                whole.sizeInBytes(),
-                                                offsets,
-                                                whole.lastAppendMs(),
-                                                aborted,
-                                                null,
-                                                gap -> true,
-                                                batch -> false)))))
-                .whenComplete((segment, error) -> {
-                    if (!context.isClosed()) {
-                        context.deleteLater(List.of(path), 0);
-                    }
-                })
+                .thenCompose(aborted -> disk.withDownload(
+                        objects.key(whole, SegmentFiles.LOG),
+                        whole.sizeInBytes(),
+                        file -> copy(
+                                file,
+                                new Source(
+                                        0,
+                                        whole.sizeInBytes(),
+                                        offsets,
+                                        whole.lastAppendMs(),
+                                        aborted,
+                                        null,
+                                        gap -> true,
+                                        batch -> false))))
                 .exceptionallyCompose(SegmentCopy::asFailure);
     }
 
@@ -217,7 +249,7 @@ final class SegmentCopy {
                         : completedFuture(Optional.<byte[]>empty()))
                 .thenCompose(stored -> stored.isPresent()
                         ? completedFuture(stored)
-                        : inDirectory(() -> Optional.ofNullable(localSnapshot(offset))))
+                        : disk.inDirectory(() -> Optional.ofNullable(localSnapshot(offset))))
                 .thenApply(snapshot -> {
                     var producers = new ProducerStates(context.services().maxProducers());
                     try {
@@ -280,52 +312,20 @@ final class SegmentCopy {
         sent = segment;
         String key = objects.key(segment, SegmentFiles.LOG);
         List<CompletableFuture<Void>> requests = new ArrayList<>();
-        requests.add(objects.bucket().call(store -> store.upload(key, file, source.position(), segment.sizeInBytes())));
+
         for (int i = 0; i < small.size(); i++) {
             requests.add(put(segment, segment.smallSuffixes().get(i), small.get(i)));
         }
+        // A manifest that is rebuilt must not find the records without their aborted transactions.
+        CompletableFuture<?> before = segment.aborted() > 0 ? requests.get(requests.size() - 1) : completedFuture(true);
+        requests.add(before.thenCompose(stored ->
+                objects.bucket().call(store -> store.upload(key, file, source.position(), segment.sizeInBytes()))));
         return CompletableFuture.allOf(requests.toArray(CompletableFuture<?>[]::new))
                 .thenApply(stored -> segment);
     }
 
     private CompletableFuture<Void> put(RemoteSegment segment, String suffix, byte[] bytes) {
         return objects.bucket().call(store -> store.put(objects.key(segment, suffix), bytes));
-    }
-
-    /** An open file stays readable if the log moves or is deleted, so neither has to wait for the store. */
-    private <T> CompletableFuture<T> withFile(
-            String path, Disk.Access access, Function<DiskFile, CompletableFuture<T>> use) {
-        return inDirectory(() -> context.disk().open(path, access))
-                .thenCompose(
-                        file -> completedFuture(file).thenCompose(use).whenComplete((result, error) -> close(file)));
-    }
-
-    /** Off the loop: the last close of a deleted file frees its blocks. */
-    private void close(DiskFile file) {
-        replica.ports()
-                .background()
-                .run(
-                        () -> {
-                            file.close();
-                            return file;
-                        },
-                        replica.loop(),
-                        (closed, error) -> {});
-    }
-
-    private <T> CompletableFuture<T> inDirectory(Callable<T> work) {
-        if (context.isClosed()) {
-            return failedFuture(new IOException("the log is closed"));
-        }
-        var done = new CompletableFuture<T>();
-        context.attempt(work, (result, error) -> {
-            if (error == null) {
-                done.complete(requireNonNull(result));
-            } else {
-                done.completeExceptionally(error);
-            }
-        });
-        return done;
     }
 
     private static byte[] bytesOf(ByteBuffer buffer) {

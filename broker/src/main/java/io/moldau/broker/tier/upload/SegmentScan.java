@@ -1,5 +1,6 @@
 package io.moldau.broker.tier.upload;
 
+import io.moldau.broker.log.checkpoint.EpochStart;
 import io.moldau.broker.log.disk.DiskFile;
 import io.moldau.broker.log.index.TimeIndex;
 import io.moldau.broker.log.producer.ProducerStates;
@@ -12,6 +13,8 @@ import io.moldau.protocol.record.RecordBatch;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,7 @@ final class SegmentScan {
     private final CRC32C crc = new CRC32C();
     private final ByteArrayOutputStream offsetIndex = new ByteArrayOutputStream();
     private final ByteArrayOutputStream timeIndex = new ByteArrayOutputStream();
+    private final List<EpochStart> epochs = new ArrayList<>();
     private long baseOffset;
     private long nextOffset;
     private int sizeInBytes;
@@ -126,6 +130,7 @@ final class SegmentScan {
         if (producers != null) {
             producers.appended(batch);
         }
+        History.note(epochs, batch.partitionLeaderEpoch(), batch.baseOffset());
         sizeInBytes += cursor.sizeInBytes();
         nextOffset = batch.nextOffset();
     }
@@ -160,7 +165,19 @@ final class SegmentScan {
 
     RemoteSegment describe(String name, long lastAppendMs, int aborted) {
         return new RemoteSegment(
-                name, baseOffset, offsets.end(), sizeInBytes, maxTimestamp, lastAppendMs, crc.getValue(), aborted);
+                name,
+                baseOffset,
+                offsets.end() == Long.MAX_VALUE ? nextOffset : offsets.end(),
+                sizeInBytes,
+                maxTimestamp,
+                lastAppendMs,
+                crc.getValue(),
+                aborted);
+    }
+
+    /** The leader epochs of the batches. */
+    List<EpochStart> epochs() {
+        return epochs;
     }
 
     byte[] offsetIndex() {

@@ -16,12 +16,16 @@ public record UploadDuties(
 
     /** The duties of one replica, in their order. On its loop. */
     public List<Duty> of(TieredReplica replica) {
-        var orphans = new Orphans(replica, turns.sweeps);
+        var proof = new CopyProof(replica);
+        var check = new ObjectCheck(replica, proof, turns.sweeps);
+        replica.checkWith(check);
+        var orphans = new Orphans(replica, turns.sweeps, check::request);
         return List.of(
                 new Claim(replica, orphans),
                 new Uploads(replica, turns.uploads, orphans, meter, () -> describeTopic.apply(replica)),
                 new RemoteRetention(replica, orphans, meter),
-                new LocalRetention(replica),
-                orphans);
+                new LocalRetention(replica, proof),
+                orphans,
+                check);
     }
 }

@@ -1,5 +1,8 @@
 package io.moldau.broker.tier.watch;
 
+import static java.util.Objects.requireNonNull;
+
+import io.moldau.config.RemoteConfig;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Alarm;
 import io.moldau.protocol.runtime.Alarms;
@@ -19,6 +22,7 @@ import java.util.function.ToLongFunction;
 public final class TierAlarms {
     public static final String FAILING = "bucket-failing";
     public static final String LAGGING = "uploads-lagging";
+    public static final String LOST = "bucket-lacks-records";
 
     /** An upload takes a while, so a lag counts only after this many delays. */
     private static final int LAG_DELAYS = 10;
@@ -70,9 +74,13 @@ public final class TierAlarms {
         Map<TopicPartition, Backlog> waiting = new HashMap<>();
         List<TierStatus> failed = new ArrayList<>();
         List<TierStatus> behind = new ArrayList<>();
+        List<TierStatus> lost = new ArrayList<>();
         for (TierStatus replica : replicas) {
             TopicPartition id = replica.partition();
-            if (replica.failure() != null) {
+            if (replica.failure() != null && replica.failure().isLoss()) {
+                lost.add(replica);
+                continue;
+            } else if (replica.failure() != null) {
                 long sinceMs = failingSinceMs.getOrDefault(id, nowMs);
                 failing.put(id, sinceMs);
                 if (nowMs - sinceMs >= delayMs) {
@@ -98,6 +106,21 @@ public final class TierAlarms {
         reportFailures(failed, deletion.filter(reason -> nowMs - deletionFailingSinceMs >= delayMs));
         behind.removeAll(new HashSet<>(failed));
         reportLag(behind);
+        reportLosses(lost);
+    }
+
+    private void reportLosses(List<TierStatus> lost) {
+        if (lost.isEmpty()) {
+            alarms.clear(LOST);
+            return;
+        }
+        alarms.raise(
+                LOST,
+                Alarm.Level.WARNING,
+                "the bucket lacks records of " + named(lost) + ": "
+                        + requireNonNull(lost.get(0).failure()).reason(),
+                "Check " + RemoteConfig.URL
+                        + " and the bucket's lifecycle rules. moldau log audit lists the objects, and uploads again what a disk has; put the others back from a backup or from earlier versions.");
     }
 
     private void reportFailures(List<TierStatus> failed, Optional<String> deletion) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param sealedEnd where the active segment begins
  * @param remote null unless the replica leads and has read the manifest
  * @param lag the sealed segments that wait for their upload; none unless the replica leads a tiered topic
- * @param failure the freshest of its failures in the background, or else that of its readers, or null
+ * @param failure a loss, the freshest of its failures in the background, or else that of its readers, or null
  */
 public record TierStatus(
         TopicPartition partition,
@@ -99,7 +99,8 @@ public record TierStatus(
                 isLeader && tiering.enabled() ? UploadLag.of(replica) : new UploadLag(0, 0),
                 // A duty that waits for another keeps its last failure, which need not be the cause.
                 replica.failures().stream()
-                        .max(Comparator.comparingLong(TieredReplica.Failure::retryMs))
+                        .max(Comparator.comparing(TieredReplica.Failure::isLoss)
+                                .thenComparingLong(TieredReplica.Failure::retryMs))
                         .orElse(replica.readFailure()));
     }
 

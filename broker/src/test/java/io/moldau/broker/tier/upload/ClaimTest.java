@@ -99,7 +99,7 @@ class ClaimTest {
         leader.segments(1, 1, 1);
         long next = leader.manifest().generation() + 1;
         String orphan = DIRECTORY + "00000000000000000003-g" + next + "-0123456789abcdef";
-        String undecided = DIRECTORY + "00000000000000000003-g" + (next + 1) + "-0123456789abcdef.log";
+        String undecided = DIRECTORY + "00000000000000000003-g" + (next + 1) + "-0123456789abcdef.index";
         List<String> kept = List.of(
                 undecided,
                 DIRECTORY + "note.json",
@@ -252,16 +252,16 @@ class ClaimTest {
     }
 
     @Test
-    void aLostManifestIsNotReplacedWhileOnlyTheBucketHasRecords() {
+    void aLostDirectoryIsNotReplacedWhileOnlyTheBucketHadRecords() {
         leader.set("local.retention.bytes", 0).segments(2);
-        bucket.remove(MANIFEST);
+        bucket.keys(DIRECTORY).forEach(bucket::remove);
         List<String> keys = bucket.keys();
         leader.lead(1).segments(2);
         timeline.advance(3 * PASS_MS);
 
         assertThat(bucket.keys()).isEqualTo(keys);
         assertThat(leader.ask(Log::localStartOffset)).isEqualTo(2);
-        assertThat(leader.failures()).singleElement().asString().contains("delete the records before offset 2");
+        assertThat(leader.failures()).singleElement().asString().contains("lacks offsets 0 to 1");
 
         leader.run(log -> log.advanceLogStartOffset(2));
         timeline.advance(3 * PASS_MS);

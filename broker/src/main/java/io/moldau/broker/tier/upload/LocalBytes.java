@@ -1,0 +1,151 @@
+package io.moldau.broker.tier.upload;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.moldau.broker.log.Log;
+import io.moldau.broker.log.disk.Disk;
+import io.moldau.broker.log.disk.DiskFile;
+import io.moldau.broker.log.segment.OffsetRange;
+import io.moldau.broker.log.segment.Segment;
+import io.moldau.broker.log.segment.SegmentExtent;
+import io.moldau.broker.tier.TieredReplica;
+import io.moldau.broker.tier.bucket.RemoteSegment;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The batches of a log between two offsets as one file to read, whatever segments have them: each replica rolls at its
+ * own offsets. Any thread reads; all else is on the partition's loop.
+ */
+final class LocalBytes implements DiskFile {
+
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    /** A step occupies a background thread, for which flushes may wait. */
+    private static final int STEP_BYTES = 4 << 20;
+
+    private record Part(String path, long position, long bytes) {}
+
+    private final TieredReplica replica;
+    private final List<Part> parts = new ArrayList<>();
+    private final List<DiskFile> files = new ArrayList<>();
+
+    /** Reads a few headers. Each bound is that of a segment, or an offset that the log serves. */
+    LocalBytes(TieredReplica replica, OffsetRange offsets) {
+        this.replica = replica;
+        Log log = replica.log();
+        for (SegmentExtent each : log.describeSegments(Segment::extent)) {
+            if (offsets.overlaps(new OffsetRange(each.baseOffset(), each.endOffset()))) {
+                long from = Uploads.bytesBelow(log, each, offsets.start());
+                long to = offsets.end() < each.endOffset()
+                        ? Uploads.bytesBelow(log, each, offsets.end())
+                        : each.logBytes();
+                parts.add(new Part(each.segment().logPath(), from, to - from));
+            }
+        }
+    }
+
+    /** Whether the replica's disk has the bytes of all these segments. */
+    static CompletableFuture<Boolean> hasAll(TieredReplica replica, List<RemoteSegment> segments) {
+        CompletableFuture<Boolean> all = completedFuture(true);
+        for (RemoteSegment each : segments) {
+            all = all.thenCompose(soFar -> {
+                Log log = replica.log();
+                if (!soFar
+                        || replica.hasEnded()
+                        || !new OffsetRange(log.localStartOffset(), log.endOffset()).contains(each.offsets())) {
+                    return completedFuture(false);
+                }
+                var local = new LocalBytes(replica, each.offsets());
+                return local.whileOpen(local::checksum).thenApply(crc -> crc == each.crc32c());
+            });
+        }
+        return all;
+    }
+
+    /** Keeps the files open while work runs. Once only. */
+    <T> CompletableFuture<T> whileOpen(Supplier<CompletableFuture<T>> work) {
+        var disk = new DiskWork(replica);
+        return disk.inDirectory(() -> {
+                    for (Part part : parts) {
+                        files.add(disk.context().disk().open(part.path(), Disk.Access.READ));
+                    }
+                    return true;
+                })
+                .thenCompose(opened -> work.get())
+                .whenComplete((result, error) -> disk.close(this));
+    }
+
+    /** The CRC-32C of the bytes, while the files are open. */
+    CompletableFuture<Long> checksum() {
+        var crc = new CRC32C();
+        long size = size();
+        ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(size, BUFFER_BYTES));
+        var done = new AtomicLong();
+        return new DiskWork(replica)
+                .repeat(() -> {
+                    long end = Math.min(size, done.get() + STEP_BYTES);
+                    while (done.get() < end) {
+                        done.addAndGet(read(buffer.clear(), done.get()));
+                        crc.update(buffer.flip());
+                    }
+                    return end < size;
+                })
+                .thenApply(read -> crc.getValue());
+    }
+
+    @Override
+    public long size() {
+        return parts.stream().mapToLong(Part::bytes).sum();
+    }
+
+    @Override
+    public int read(ByteBuffer into, long position) throws IOException {
+        int before = into.position();
+        long skip = position;
+        for (int i = 0; i < parts.size(); i++) {
+            Part part = parts.get(i);
+            int bytes = (int) Math.max(0, Math.min(into.remaining(), part.bytes() - skip));
+            if (bytes > 0 && files.get(i).read(into.slice(into.position(), bytes), part.position() + skip) < bytes) {
+                throw new EOFException(part.path() + " is cut off");
+            }
+            into.position(into.position() + bytes);
+            skip = Math.max(0, skip - part.bytes());
+        }
+        return into.position() - before;
+    }
+
+    @Override
+    public void write(ByteBuffer from, long position) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void truncate(long sizeBytes) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void force() {}
+
+    @Override
+    public @Nullable FileChannel channel() {
+        return null;
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (DiskFile file : files) {
+            file.close();
+        }
+    }
+}

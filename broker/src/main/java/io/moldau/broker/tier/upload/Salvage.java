@@ -1,0 +1,296 @@
+package io.moldau.broker.tier.upload;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.moldau.broker.log.Log;
+import io.moldau.broker.log.checkpoint.EpochStart;
+import io.moldau.broker.log.segment.AbortedTransaction;
+import io.moldau.broker.log.segment.CorruptSegmentException;
+import io.moldau.broker.log.segment.OffsetRange;
+import io.moldau.broker.log.segment.SegmentFiles;
+import io.moldau.broker.log.segment.TransactionIndex;
+import io.moldau.broker.partition.Partition;
+import io.moldau.broker.partition.PartitionState;
+import io.moldau.broker.partition.Role;
+import io.moldau.broker.tier.ManifestKeeper;
+import io.moldau.broker.tier.TieredReplica;
+import io.moldau.broker.tier.bucket.Bucket;
+import io.moldau.broker.tier.bucket.BucketJson;
+import io.moldau.broker.tier.bucket.LostRecordsException;
+import io.moldau.broker.tier.bucket.Manifest;
+import io.moldau.broker.tier.bucket.ManifestPage;
+import io.moldau.broker.tier.bucket.ObjectStore;
+import io.moldau.broker.tier.bucket.RemotePartition;
+import io.moldau.broker.tier.bucket.RemoteSegment;
+import io.moldau.broker.tier.bucket.TopicFile;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Rebuilds a manifest that is lost or old, or lacks a page, from the partition's objects. Their names show such a
+ * manifest (see {@link ObjectNames}), whose successors would turn them into orphans. Segments that do not continue the
+ * partition are set aside. On the partition's loop; used once.
+ */
+public final class Salvage {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Salvage.class);
+
+    private final TieredReplica replica;
+    private final RemotePartition objects;
+    private final Log log;
+    private final Manifest basis;
+    private final List<History> pieces = new ArrayList<>();
+    private Map<String, ObjectStore.Entry> present = Map.of();
+
+    /** Whether an object belongs to a later manifest. */
+    private boolean isOld;
+
+    private Salvage(TieredReplica replica, @Nullable Manifest found) {
+        this.replica = replica;
+        this.objects = replica.objects();
+        this.log = replica.log();
+        this.basis = found == null ? Manifest.empty(replica.ports().clusterId(), 0) : found;
+    }
+
+    /**
+     * Reads the manifest, and rebuilds it first if a listing shows the need; that downloads every segment which it lacks.
+     * Within a step of a replica that leads, or is about to.
+     *
+     * @return null if the bucket has neither a manifest nor records
+     */
+    public static CompletableFuture<@Nullable Manifest> read(TieredReplica replica) {
+        ManifestKeeper manifests = replica.manifests();
+        return manifests
+                .read()
+                .thenCompose(found -> new Salvage(replica, found).run())
+                .thenCompose(changed -> changed ? manifests.read() : completedFuture(manifests.known()));
+    }
+
+    /** Completes with whether the bucket has another manifest now. */
+    private CompletableFuture<Boolean> run() {
+        if (!basis.clusterId().equals(replica.ports().clusterId())) {
+            return completedFuture(false);
+        }
+        Set<String> lostPages = new HashSet<>();
+        basis.pages().forEach(page -> lostPages.add(page.name()));
+        basis.setAside().forEach(aside -> lostPages.add(aside.page().name()));
+        return objects.list(object -> {
+                    lostPages.remove(objects.nameOf(object));
+                    isOld |= wasListedLater(objects.nameOf(object));
+                })
+                .thenCompose(listed -> isOld || !lostPages.isEmpty() ? isOwnTopic() : completedFuture(false))
+                .thenCompose(needed -> needed ? objects.manifest().thenCompose(this::replace) : completedFuture(false));
+    }
+
+    /**
+     * An upload for the very next generation may have failed, or be a former leader's, which deletes it again. It counts
+     * if the log relies on it, or if the only replica may lack its records.
+     */
+    private boolean wasListedLater(String name) {
+        long base = ObjectNames.baseOffsetOf(name);
+        long ahead = ObjectNames.generationOf(name) - basis.generation();
+        if (base < 0 || ahead != 1) {
+            return base >= 0 && ahead > 1;
+        }
+        long border = log.localStartOffset();
+        if (log.tier().hasRemoteRecords() && base < border) {
+            return Lineage.heldFrom(basis, log.epochs().entries(), border) == border;
+        }
+        Partition partition = replica.partition();
+        PartitionState awaited = partition.awaitedLeadership();
+        List<Integer> replicas = awaited != null
+                ? awaited.replicas()
+                : partition.role() instanceof Role.Leader leader ? leader.replicas() : List.of();
+        return replicas.size() == 1
+                && (base >= log.endOffset() || partition.continuity().isUnchecked());
+    }
+
+    private CompletableFuture<Boolean> isOwnTopic() {
+        return TopicFile.read(
+                        objects.bucket(), Bucket.directoryOf(log.partition().topic(), requireNonNull(log.topicId())))
+                .thenApply(stored -> stored == null || stored.file().clusterId().equals(basis.clusterId()));
+    }
+
+    private CompletableFuture<Boolean> replace(RemotePartition.@Nullable Stored stored) {
+        if ((stored == null ? 0 : stored.manifest().generation()) != basis.generation()) {
+            // Another leader has written the later objects.
+            return completedFuture(true);
+        }
+        return objects.entries()
+                .thenCompose(entries -> {
+                    present = entries;
+                    return collect();
+                })
+                .thenCompose(collected -> rebuild(stored == null ? ObjectStore.ABSENT : stored.version()));
+    }
+
+    private List<Manifest.SetAside> keptAside() {
+        return basis.setAside().stream()
+                .filter(each -> present.containsKey(each.page().name()))
+                .toList();
+    }
+
+    /** Finds the pieces: the segments that the manifest still describes, and those of all other objects. */
+    private CompletableFuture<?> collect() {
+        List<ManifestPage> pages = basis.pages().stream()
+                .filter(page -> present.containsKey(page.name()))
+                .toList();
+        Set<String> unknown = new TreeSet<>(present.keySet());
+        unknown.removeIf(name -> ObjectNames.baseOffsetOf(name) < 0);
+        return objects.allSegments(basis.withSegments(pages, basis.segments()))
+                .thenCompose(listed -> {
+                    for (RemoteSegment each : listed) {
+                        // An empty log does not know how far retention has come since.
+                        if (unknown.remove(each.name() + SegmentFiles.LOG) || log.endOffset() > 0) {
+                            pieces.add(new History(
+                                    List.of(each),
+                                    basis.withOffsets(each.baseOffset(), each.endOffset(), basis.epochs())
+                                            .epochs()));
+                        }
+                    }
+                    return objects.segmentsOf(
+                            keptAside().stream().map(Manifest.SetAside::page).toList());
+                })
+                .thenCompose(aside -> {
+                    aside.forEach(each -> unknown.remove(each.name() + SegmentFiles.LOG));
+                    CompletableFuture<?> last = completedFuture(true);
+                    for (String name : unknown) {
+                        last = last.thenCompose(before -> describe(name)).thenAccept(pieces::add);
+                    }
+                    return last;
+                });
+    }
+
+    private CompletableFuture<History> describe(String name) {
+        ObjectStore.Entry object = requireNonNull(present.get(name));
+        String stem = name.substring(0, name.length() - SegmentFiles.LOG.length());
+        var disk = new DiskWork(replica);
+        return disk.withDownload(object.key(), Math.max(1, object.sizeInBytes()), file -> {
+                    var scan = new SegmentScan(
+                            file,
+                            0,
+                            object.sizeInBytes(),
+                            OffsetRange.ALL.from(ObjectNames.baseOffsetOf(name)),
+                            batch -> false,
+                            null);
+                    return disk.repeat(scan::step).thenApply(scanned -> scan);
+                })
+                .exceptionallyCompose(error -> failedFuture(
+                        error.getCause() instanceof CorruptSegmentException || error.getCause() instanceof EOFException
+                                ? damage(object.key())
+                                : error))
+                .thenCompose(scan -> abortedIn(stem + SegmentFiles.TXN_INDEX)
+                        .thenCompose(aborted -> withChecksums(scan.describe(stem, object.modifiedMs(), aborted), scan))
+                        .thenApply(segment -> new History(List.of(segment), scan.epochs())));
+    }
+
+    private static LostRecordsException damage(String key) {
+        return new LostRecordsException("the manifest is not rebuilt while the damaged " + key + " is in the bucket");
+    }
+
+    private CompletableFuture<Integer> abortedIn(String name) {
+        return !present.containsKey(name)
+                ? completedFuture(0)
+                : objects.read(objects.key(name)).thenCompose(bytes -> {
+                    List<AbortedTransaction> all = TransactionIndex.parse(ByteBuffer.wrap(bytes));
+                    return all == null ? failedFuture(damage(objects.key(name))) : completedFuture(all.size());
+                });
+    }
+
+    private CompletableFuture<RemoteSegment> withChecksums(RemoteSegment segment, SegmentScan scan) {
+        List<byte[]> small = new ArrayList<>(List.of(scan.offsetIndex(), scan.timeIndex()));
+        CompletableFuture<?> last = completedFuture(true);
+        for (String suffix : segment.smallSuffixes()
+                .subList(small.size(), segment.smallSuffixes().size())) {
+            last = last.thenCompose(before -> objects.readIfIntact(segment, suffix))
+                    .thenAccept(found -> small.add(found.orElse(new byte[0])));
+        }
+        return last.thenApply(read -> segment.withChecksumsOf(small));
+    }
+
+    private CompletableFuture<Boolean> rebuild(String version) {
+        long ordered = Math.max(basis.startOffset(), log.orderedStartOffset());
+        pieces.removeIf(each -> each.endOffset() <= ordered);
+        List<History> histories = History.join(pieces, log.epochs().entries());
+        // Replicas take a manifest's start for an order, so it passes no record that the log has.
+        long lowest = histories.stream().mapToLong(History::baseOffset).min().orElse(ordered);
+        long start = Math.max(
+                ordered,
+                log.endOffset() == 0 && !histories.isEmpty()
+                        ? histories.get(0).baseOffset()
+                        : Math.min(lowest, log.logStartOffset()));
+        History main = histories.stream()
+                .filter(each -> each.baseOffset() <= start)
+                .findFirst()
+                .orElse(null);
+        long end = main == null ? start : main.endOffset();
+        if (!isOld && end < basis.endOffset()) {
+            // Records are lost with the page. The manifest still serves those after them.
+            return completedFuture(false);
+        }
+        int epoch = histories.stream()
+                .flatMap(each -> each.epochs().stream())
+                .mapToInt(EpochStart::epoch)
+                .reduce(basis.leaderEpoch(), Math::max);
+        Manifest next = basis.withGeneration(present.keySet().stream()
+                        .mapToLong(ObjectNames::generationOf)
+                        .reduce(basis.generation(), Math::max))
+                .withOffsets(start, end, main == null ? List.of() : main.epochs());
+        histories.remove(main);
+        return listing(next, main == null ? List.of() : main.segments(), histories)
+                .thenCompose(whole -> objects.bucket()
+                        .call(store -> store.putIf(
+                                objects.key(RemotePartition.MANIFEST),
+                                BucketJson.write(whole.next(basis.clusterId(), epoch)),
+                                version)))
+                .thenCompose(written -> {
+                    if (written == null) {
+                        return failedFuture(new IOException("the manifest has changed while it was rebuilt"));
+                    }
+                    LOG.warn(
+                            "{} was lost or old, and is rebuilt from the objects with {}",
+                            objects.key(RemotePartition.MANIFEST),
+                            new OffsetRange(start, end));
+                    return completedFuture(true);
+                });
+    }
+
+    private CompletableFuture<Manifest> listing(Manifest next, List<RemoteSegment> segments, List<History> others) {
+        List<ManifestPage> pages = new ArrayList<>();
+        List<Manifest.SetAside> aside = new ArrayList<>(keptAside());
+        int paged = (segments.size() - 1) / Uploads.PAGE_SEGMENTS * Uploads.PAGE_SEGMENTS;
+        CompletableFuture<?> last = completedFuture(true);
+        for (int from = 0; from < paged; from += Uploads.PAGE_SEGMENTS) {
+            List<RemoteSegment> some = segments.subList(from, from + Uploads.PAGE_SEGMENTS);
+            last = last.thenCompose(before -> putPage(next, some)).thenAccept(pages::add);
+        }
+        for (History other : others) {
+            // What the leader has on its disk is uploaded again.
+            last = last.thenCompose(before -> LocalBytes.hasAll(replica, other.segments()))
+                    .thenCompose(isLocal -> isLocal
+                            ? completedFuture(null)
+                            : putPage(next, other.segments())
+                                    .thenAccept(page -> aside.add(new Manifest.SetAside(
+                                            replica.ports().clock().wallMs(), other.epochs(), page))));
+        }
+        return last.thenApply(stored -> next.withSegments(pages, segments.subList(paged, segments.size()))
+                .withSetAside(aside));
+    }
+
+    private CompletableFuture<ManifestPage> putPage(Manifest next, List<RemoteSegment> segments) {
+        return objects.putPage(ObjectNames.page(next, replica.ports().random()), segments);
+    }
+}

@@ -1,0 +1,172 @@
+package io.moldau.broker.tier.upload;
+
+import static io.moldau.broker.tier.upload.TieredBroker.DIRECTORY;
+import static io.moldau.broker.tier.upload.TieredBroker.MANIFEST;
+import static io.moldau.broker.tier.upload.TieredBroker.PASS_MS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.log.Batches;
+import io.moldau.broker.log.Log;
+import io.moldau.broker.tier.bucket.RemoteSegment;
+import io.moldau.protocol.record.ControlRecord;
+import io.moldau.sim.bucket.SimObjectStore;
+import io.moldau.sim.runtime.Timeline;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Objects vanish from the bucket, change, or come back from a backup. */
+class LostObjectsTest {
+
+    private final Timeline timeline = new Timeline();
+    private final SimObjectStore bucket = new SimObjectStore(timeline);
+    private final TieredBroker leader = new TieredBroker(timeline, bucket, 1, "cluster").lead(0);
+    private final TieredBroker other = new TieredBroker(timeline, bucket, 2, "cluster").follow(0);
+
+    private void lose(String part) {
+        bucket.keys(DIRECTORY).stream().filter(key -> key.contains(part)).forEach(bucket::remove);
+    }
+
+    private void offload(TieredBroker broker) {
+        broker.set("local.retention.bytes", 0);
+        timeline.advance(3 * PASS_MS);
+    }
+
+    private void writeWithAnAbort() {
+        leader.append(Batches.inTransaction(1, 7, 0, 0));
+        leader.append(Batches.marker(ControlRecord.Type.ABORT, 7, 0, 1));
+        leader.segments(1, 3, 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".log", ".txnindex", "/0/0"})
+    void lostObjectsAreUploadedAgainBeforeTheirRecordsLeaveTheDisk(String part) {
+        writeWithAnAbort();
+        byte[] all = leader.local(0, 8);
+        lose(part);
+
+        offload(leader);
+
+        assertThat(leader.ask(Log::localStartOffset)).isEqualTo(8);
+        assertThat(leader.remote()).isEqualTo(all);
+        leader.assertNoOrphans();
+    }
+
+    @Test
+    void aChangedObjectIsUploadedAgain() {
+        leader.segments(2);
+        byte[] all = leader.local(0, 2);
+        bucket.put(DIRECTORY + leader.remoteSegments().get(0).name() + ".log", new byte[all.length]);
+
+        offload(leader);
+
+        assertThat(leader.remote()).isEqualTo(all);
+    }
+
+    @Test
+    void aFollowerWithOtherSegmentsUploadsWhatTheLeaderNoLongerHas() {
+        writeWithAnAbort();
+        byte[] all = leader.local(0, 8);
+        for (int end : new int[] {2, 7, 8}) {
+            other.copy(leader, end);
+            other.roll();
+        }
+        offload(leader);
+        lose(".log");
+
+        offload(other);
+
+        assertThat(other.ask(Log::localStartOffset)).isEqualTo(8);
+        assertThat(leader.remote()).isEqualTo(all);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void otherRecordsInTheSameEpochStayOnTheDisk(int records) {
+        leader.segments(2);
+        other.segments(records);
+
+        offload(other);
+
+        assertThat(other.ask(Log::localStartOffset)).isZero();
+        assertThat(other.failures()).singleElement().asString().contains("differ from the bucket's");
+    }
+
+    @Test
+    void aNewLeaderReportsALossUntilTheObjectIsBack() {
+        leader.segments(2, 2);
+        offload(leader);
+        String key = DIRECTORY + leader.remoteSegments().get(1).name() + ".log";
+        byte[] object = bucket.bytes(key);
+        bucket.remove(key);
+
+        leader.lead(1);
+        timeline.advance(3 * PASS_MS);
+        assertThat(leader.failures()).singleElement().asString().contains(key, "offsets 2 to 3");
+
+        bucket.put(key, object);
+        timeline.advance(3 * PASS_MS);
+        assertThat(leader.failures()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 3})
+    void aLostOrOldManifestIsRebuilt(int behind) {
+        writeWithAnAbort();
+        byte[] old = bucket.bytes(MANIFEST);
+        leader.segments(IntStream.generate(() -> 2).limit(behind).toArray());
+        offload(leader);
+        List<RemoteSegment> before = leader.remoteSegments();
+        if (behind == 0) {
+            bucket.remove(MANIFEST);
+        } else {
+            bucket.put(MANIFEST, old);
+        }
+
+        leader.segments(1);
+        timeline.advance(2 * TieredBroker.RECHECK_MS);
+
+        assertThat(leader.failures()).isEmpty();
+        assertThat(leader.remoteSegments())
+                .hasSize(before.size() + 1)
+                .usingRecursiveFieldByFieldElementComparatorIgnoringFields("lastAppendMs")
+                .containsAll(before);
+        assertThat(leader.manifest().setAside()).isEmpty();
+        leader.assertNoOrphans();
+    }
+
+    @Test
+    void aLostPageIsRebuilt() {
+        leader.set("local.retention.bytes", 0)
+                .segments(IntStream.generate(() -> 1)
+                        .limit(Uploads.PAGE_SEGMENTS + 2)
+                        .toArray());
+        byte[] all = leader.remote();
+        lose("page-");
+
+        leader.lead(1);
+        timeline.advance(3 * PASS_MS);
+
+        assertThat(leader.remote()).isEqualTo(all);
+        leader.assertNoOrphans();
+    }
+
+    @Test
+    void theRecordsAfterAGapSurviveALostManifest() {
+        leader.segments(2, 2, 2);
+        byte[] last = leader.local(4, 6);
+        offload(leader);
+        lose(leader.remoteSegments().get(1).name());
+        bucket.remove(MANIFEST);
+
+        leader.lead(1);
+        timeline.advance(3 * PASS_MS);
+        assertThat(leader.failures()).singleElement().asString().contains("lacks offsets 2 to 3");
+
+        leader.run(log -> log.advanceLogStartOffset(4));
+        timeline.advance(3 * PASS_MS);
+        assertThat(leader.remote()).isEqualTo(last);
+    }
+}
