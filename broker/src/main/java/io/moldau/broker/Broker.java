@@ -118,7 +118,6 @@ public final class Broker {
                 new RecordGraph(context, replication, transactions, groups),
                 logs,
                 AuditGraph.of(context, replication),
-                StrayGraph.of(context, logs, partitions, control.controller()),
                 groups,
                 transactions));
         quorum.ifPresent(parts::add);
@@ -133,6 +132,8 @@ public final class Broker {
             tier = new TierGraph(context, guard, replication, features);
             parts.add(tier);
         }
+        parts.add(
+                StrayGraph.of(context, logs, partitions, tier == null ? List::of : tier::shards, control.controller()));
         parts.add(new TierWatchGraph(context, tier, replication, control.tiering(), logs.growth()));
 
         List<Coordinators<?>> kinds = offers(parts, Part::coordinators);

@@ -12,20 +12,28 @@ import io.moldau.broker.maintenance.stray.StrayChanges;
 import io.moldau.broker.maintenance.stray.StrayContext;
 import io.moldau.broker.maintenance.stray.Strays;
 import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.tier.TierShard;
 import io.moldau.controller.active.Controller;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** The part of a broker's graph that finds strays, and lets operators adopt or discard them. */
 record StrayGraph(BrokerContext broker, LogGraph logs, Controller controller, List<ApiHandler<?>> handlers)
         implements Part {
 
-    static StrayGraph of(BrokerContext broker, LogGraph logs, Partitions partitions, Controller controller) {
+    static StrayGraph of(
+            BrokerContext broker,
+            LogGraph logs,
+            Partitions partitions,
+            Supplier<List<TierShard>> tiers,
+            Controller controller) {
         BrokerPorts ports = broker.ports();
         StrayContext context = new StrayContext(
                 broker.id(),
                 logs.store(),
                 logs.replicas(),
                 partitions,
+                tiers,
                 broker::image,
                 broker.configs().topics()::of,
                 ports.background(),

@@ -283,7 +283,9 @@ class TierCloneStoriesTest {
         assertThat(own(original, false).wasContested()).isTrue();
 
         original.runUntil(
-                () -> original.broker(1).alarms().isRaised("bucket-lacks-records"), 2 * LIMIT_MS, "an alarm for the loss");
+                () -> original.broker(1).alarms().isRaised("bucket-lacks-records"),
+                2 * LIMIT_MS,
+                "an alarm for the loss");
     }
 
     @Test

@@ -59,7 +59,8 @@ record ClusterStrays(RequestRouter router) implements StrayAdmin {
                 log.bytes(),
                 log.lastTimestampMs(),
                 log.setAsideMs(),
-                log.reason());
+                log.reason(),
+                log.remoteEndOffset());
     }
 
     @Override

@@ -68,7 +68,7 @@ record Adoption(String name, StoredLog log, TopicPartition target) {
     /** The log under its present name. */
     StoredLog present(StrayAdmin strays) {
         return Futures.await(strays.describe(log.broker(), List.of(target))).logs().stream()
-                .filter(each -> each.logDir().equals(log.logDir()) && name.equals(each.alias()))
+                .filter(each -> (log.isInBucket() || each.logDir().equals(log.logDir())) && name.equals(each.alias()))
                 // A replica may still have the alias from an earlier adoption, whereas only one stray has it.
                 .max(Comparator.comparing(StoredLog::isStray))
                 .orElseThrow(() -> new Failure("broker " + log.broker() + " no longer has " + name));

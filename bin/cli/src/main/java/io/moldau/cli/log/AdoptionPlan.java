@@ -9,6 +9,7 @@ import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.cli.common.Failure;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.wire.Uuid;
 import io.moldau.report.LogInventory;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -49,7 +50,20 @@ final class AdoptionPlan {
     private void check(Adoption adoption) {
         TopicPartition target = adoption.target();
         Optional<TopicDescription> topic = inventory.topic(target.topic());
-        if (adoption.log().bytes() == 0) {
+        StoredLog log = adoption.log();
+        if (leavesBucket(adoption) && (log.bytes() == 0 || (topic.isEmpty() && target.equals(log.partition())))) {
+            throw new Failure("%s has its offsets %d to %d in the bucket, under the topic id %s: %s"
+                    .formatted(
+                            adoption.name(),
+                            log.startOffset(),
+                            log.remoteEndOffset() - 1,
+                            log.topicId(),
+                            Boolean.TRUE.equals(
+                                            inventory.hasIdOf(log.partition().topic(), log))
+                                    ? "adopt it without --topic"
+                                    : "moldau remote restore " + log.partition().topic()
+                                            + " brings them back. Then look for the log with moldau log strays again"));
+        } else if (log.bytes() == 0 && !log.continuesInBucket()) {
             throw new Failure(adoption.name() + " has no records to adopt; moldau log discard removes it");
         } else if (topic.isEmpty() && InternalTopics.contains(target.topic())) {
             throw new Failure("there is no topic " + target.topic() + ", and only brokers create it: start a "
@@ -79,6 +93,13 @@ final class AdoptionPlan {
                                         String.join(", ", inventory.offline().get(broker))));
             }
         }
+    }
+
+    /** Whether the log's oldest records are in the bucket of another topic id than it is to get. */
+    private boolean leavesBucket(Adoption adoption) {
+        return adoption.log().continuesInBucket()
+                && !adoption.log().topicId().equals(Uuid.ZERO)
+                && !Boolean.TRUE.equals(inventory.hasIdOf(adoption.target().topic(), adoption.log()));
     }
 
     private void requireReachable(int broker, String need) {
@@ -194,6 +215,12 @@ final class AdoptionPlan {
                 .filter(copy -> copy.endOffset() > log.endOffset())
                 .forEach(copy ->
                         lines.add("  Note that " + LogText.place(copy) + " ends later: " + LogText.content(copy)));
+        if (log.isInBucket()) {
+            lines.add("  Broker " + log.broker() + " first copies it from the bucket to its disk.");
+        } else if (leavesBucket(adoption)) {
+            lines.add("  Its offsets below %d are not adopted: they stay in the bucket, under the topic id %s."
+                    .formatted(log.remoteEndOffset(), log.topicId()));
+        }
         boolean replacesRecords = false;
         for (int broker : replicas(target)) {
             StoredLog current = inventory
@@ -201,11 +228,12 @@ final class AdoptionPlan {
                     .filter(each -> !each.equals(log))
                     .orElse(null);
             if (current != null) {
-                replacesRecords |= current.bytes() > 0;
+                boolean hasRecords = current.bytes() > 0 || current.continuesInBucket();
+                replacesRecords |= hasRecords;
                 lines.add("  Broker %d %s: %s"
                         .formatted(
                                 broker,
-                                current.bytes() > 0 ? "sets its log aside" : "drops its empty log",
+                                hasRecords ? "sets its log aside" : "drops its empty log",
                                 LogText.content(current)));
             }
         }

@@ -59,6 +59,9 @@ public final class LogDiscard extends AdminCommand {
     private static List<String> plan(LogInventory inventory, StoredLog stray, List<StoredLog> discarded) {
         List<String> lines = new ArrayList<>();
         lines.add("Delete " + LogText.place(stray) + ": " + LogText.content(stray));
+        if (stray.continuesInBucket()) {
+            lines.add("  Its objects in the bucket stay.");
+        }
         TopicPartition id = stray.partition();
         Optional<PartitionDescription> partition = inventory.partition(id);
         Optional<StoredLog> served = partition.flatMap(known -> inventory.replica(id, known.leader()));
@@ -83,8 +86,9 @@ public final class LogDiscard extends AdminCommand {
         copies.forEach(copy -> lines.add("  " + LogText.place(copy) + " stays: " + LogText.content(copy)));
         if (!stray.isEmpty()
                 && copies.stream()
-                        .noneMatch(copy ->
-                                copy.startOffset() <= stray.startOffset() && copy.endOffset() >= stray.endOffset())) {
+                        .noneMatch(copy -> Math.max(copy.startOffset(), copy.remoteEndOffset())
+                                        <= Math.max(stray.startOffset(), stray.remoteEndOffset())
+                                && copy.endOffset() >= stray.endOffset())) {
             lines.add("  It may be the last copy of its records.");
         }
         return lines;

@@ -22,13 +22,16 @@ final class LogText {
                 .formatted(
                         log.startOffset(),
                         log.endOffset() - 1,
-                        Quantity.bytes(log.bytes()),
+                        Quantity.bytes(log.bytes())
+                                + (log.continuesInBucket()
+                                        ? " on the disk, and those below " + log.remoteEndOffset() + " in the bucket"
+                                        : ""),
                         time == null ? "" : ", last record at " + time);
     }
 
     /** Such as "orders-0 on broker 2". */
     static String place(StoredLog log) {
-        return log.directory() + " on broker " + log.broker();
+        return log.directory() + (log.isInBucket() ? " in the bucket" : " on broker " + log.broker());
     }
 
     /** Prints lines with text from brokers and clients. */

@@ -59,6 +59,10 @@ final class StrayChoice {
                 .filter(log -> (log.isStray() && log.directory().equals(name))
                         || (name.equals(log.alias()) && renamed.test(log)))
                 .toList();
+        if (!found.stream().allMatch(StoredLog::isInBucket)) {
+            // An earlier command has copied it from the bucket.
+            found = found.stream().filter(log -> !log.isInBucket()).toList();
+        }
         if (found.isEmpty()) {
             throw missing(inventory, name);
         } else if (found.stream()

@@ -1,6 +1,7 @@
 package io.moldau.broker.log.directory;
 
 import io.moldau.protocol.api.TopicPartition;
+import java.util.UUID;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -87,9 +88,19 @@ public final class PartitionDirectory {
         return uniqueName(partition, random, "-stray");
     }
 
-    /** Shortens only the topic: Kafka does not start with a directory whose name has no partition number. */
+    /** The name of a stray that has an id of its own. */
+    public static String strayName(TopicPartition partition, UUID id) {
+        return uniqueName(partition, id, "-stray");
+    }
+
     private static String uniqueName(TopicPartition partition, RandomGenerator random, String suffix) {
-        String end = "-%s.%016x%016x%s".formatted(partition.partition(), random.nextLong(), random.nextLong(), suffix);
+        return uniqueName(partition, new UUID(random.nextLong(), random.nextLong()), suffix);
+    }
+
+    /** Shortens only the topic: Kafka does not start with a directory whose name has no partition number. */
+    private static String uniqueName(TopicPartition partition, UUID id, String suffix) {
+        String end = "-%s.%016x%016x%s"
+                .formatted(partition.partition(), id.getMostSignificantBits(), id.getLeastSignificantBits(), suffix);
         String start = partition.topic();
         return start.substring(0, Math.min(start.length(), MAX_NAME_LENGTH - end.length())) + end;
     }

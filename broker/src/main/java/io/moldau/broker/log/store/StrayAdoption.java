@@ -6,9 +6,11 @@ import io.moldau.broker.log.checkpoint.LastShutdown;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
 import io.moldau.broker.log.checkpoint.StrayNote;
+import io.moldau.broker.log.checkpoint.TierFile;
 import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.disk.Disk;
+import io.moldau.broker.log.recovery.LogSummary;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.wire.Uuid;
 import java.io.IOException;
@@ -39,6 +41,12 @@ final class StrayAdoption {
                 .sorted()
                 .toList();
         long start = note == null ? 0 : note.logStartOffset();
+        LogSummary summary = disk.exists(stray + "/" + TierFile.NAME) ? LogSummary.read(disk, stray) : null;
+        if (summary != null && summary.topicId() != null && !topicId.equals(summary.topicId())) {
+            // The older records stay in the bucket, in the directory of the former id.
+            TierFile.delete(disk, stray);
+            start = Math.max(start, summary.startOffset());
+        }
         dir.logStartOffsets().set(context.partition(), start);
         // Recovery cuts a log at the first damage or unexpected gap, so it reads the last segment only.
         dir.recoveryPoints()

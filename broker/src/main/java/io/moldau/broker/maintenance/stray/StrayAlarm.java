@@ -47,7 +47,7 @@ public final class StrayAlarm {
         if (stopping.getAsBoolean()) {
             return;
         }
-        CompletableFuture<?> unused = strays.find().whenComplete((found, error) -> {
+        CompletableFuture<?> unused = strays.findAll().whenComplete((found, error) -> {
             // A directory that cannot be listed is reported by the work that needs it.
             if (found != null) {
                 report(found.stream().filter(this::isLasting).toList());
@@ -63,7 +63,7 @@ public final class StrayAlarm {
 
     /** Brings the alarm up to date after an operator's decision. */
     CompletableFuture<Void> refresh() {
-        return strays.find()
+        return strays.findAll()
                 .thenAccept(
                         found -> report(found.stream().filter(this::isLasting).toList()));
     }

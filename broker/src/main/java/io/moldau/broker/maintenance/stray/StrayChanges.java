@@ -18,6 +18,7 @@ import io.moldau.protocol.runtime.Loop;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,8 +62,9 @@ public final class StrayChanges {
     private CompletableFuture<Boolean> begin(AlterStrayRequest request) {
         TopicPartition partition = new TopicPartition(request.topic(), request.partition());
         return switch (StrayAction.of(request.action())) {
-            case CHOOSE -> find(request).thenCompose(stray -> choose(stray, request.alias()));
-            case DISCARD -> find(request).thenCompose(stray -> discard(requireSetAside(stray)));
+            case CHOOSE ->
+                change(request, stray -> choose(stray, alias(request)), stray -> stray.download(alias(request)));
+            case DISCARD -> change(request, stray -> discard(requireSetAside(stray)), BucketStray::discard);
             case SET_ASIDE -> {
                 requireSuspended(partition, request);
                 yield call(partition, done -> context.replicas().setAside(partition, replacedBy(request), done));
@@ -81,10 +83,30 @@ public final class StrayChanges {
                                 () -> refusal("there is no stray " + request.directory() + " in " + request.logDir())));
     }
 
-    private CompletableFuture<Boolean> choose(Found stray, String alias) {
+    private CompletableFuture<Boolean> change(
+            AlterStrayRequest request,
+            Function<Found, CompletableFuture<Boolean>> onDisk,
+            Function<BucketStray, CompletableFuture<Boolean>> inBucket) {
+        return strays.inBucket()
+                .thenCompose(all -> all.stream()
+                        .filter(each -> each.description().logDir().equals(request.logDir())
+                                && each.description().directory().equals(request.directory()))
+                        .findFirst()
+                        .map(stray -> CompletableFuture.completedFuture(stray)
+                                .thenComposeAsync(inBucket, stray.leader().loop())
+                                .whenCompleteAsync((done, error) -> {}, context.loop()))
+                        .orElseGet(() -> find(request).thenCompose(onDisk)));
+    }
+
+    private static String alias(AlterStrayRequest request) {
+        String alias = request.alias();
         if (alias.length() > MAX_ALIAS_CHARS || LogSummary.partitionOf(alias) == null) {
             throw refusal("an alias has to be the name of a log's directory");
         }
+        return alias;
+    }
+
+    private CompletableFuture<Boolean> choose(Found stray, String alias) {
         Disk disk = context.disk(stray.logDir());
         return context.inBackground(() -> {
                     StrayDirectories.giveAlias(disk, stray.directory(), alias);

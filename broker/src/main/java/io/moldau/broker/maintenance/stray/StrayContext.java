@@ -5,6 +5,7 @@ import io.moldau.broker.log.store.LogStore;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.Replicas;
+import io.moldau.broker.tier.TierShard;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
@@ -12,6 +13,7 @@ import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -21,6 +23,7 @@ import java.util.random.RandomGenerator;
 /**
  * What the classes of this package need of their broker.
  *
+ * @param tiers empty without a bucket
  * @param configs the configuration in force for a topic
  * @param loop the loop of the store and of the metadata
  */
@@ -29,6 +32,7 @@ public record StrayContext(
         LogStore store,
         Replicas replicas,
         Partitions partitions,
+        Supplier<List<TierShard>> tiers,
         Supplier<MetadataImage> metadata,
         Function<String, TopicConfig> configs,
         Background background,

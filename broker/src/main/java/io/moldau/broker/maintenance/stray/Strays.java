@@ -1,8 +1,10 @@
 package io.moldau.broker.maintenance.stray;
 
 import io.moldau.broker.log.Log;
+import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.StrayAlias;
 import io.moldau.broker.log.checkpoint.StrayNote;
+import io.moldau.broker.log.checkpoint.TierFile;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.directory.PartitionDirectory;
 import io.moldau.broker.log.disk.Disk;
@@ -100,6 +102,27 @@ public final class Strays {
         });
     }
 
+    /** The strays in the bucket, of the partitions that this broker leads. */
+    CompletableFuture<List<BucketStray>> inBucket() {
+        return BucketStray.ofAll(context.tiers().get(), context.loop());
+    }
+
+    /** The strays on the disks and in the bucket. */
+    CompletableFuture<List<Found>> findAll() {
+        return find().thenCombine(
+                        inBucket(),
+                        (local, remote) -> Stream.concat(
+                                        local.stream(),
+                                        remote.stream()
+                                                .map(each -> new Found(
+                                                        each.description().logDir(),
+                                                        each.description().directory(),
+                                                        each.partition(),
+                                                        0,
+                                                        BucketStray.REASON)))
+                                .toList());
+    }
+
     private CompletableFuture<List<List<Found>>> withoutReplica() {
         MetadataImage image = context.metadata().get();
         CompletableFuture<List<List<Found>>> result = new CompletableFuture<>();
@@ -165,7 +188,12 @@ public final class Strays {
                     .forEach(log -> all.putIfAbsent(List.of(log.logDir(), log.directory()), log));
             Map<Found, Disk> disks = new LinkedHashMap<>();
             all.values().forEach(log -> disks.put(log, context.disk(log.logDir())));
-            return context.inBackground(() -> describe(disks));
+            return context.inBackground(() -> describe(disks))
+                    .thenCombine(
+                            inBucket(),
+                            (local, remote) -> Stream.concat(
+                                            local.stream(), remote.stream().map(BucketStray::description))
+                                    .toList());
         });
     }
 
@@ -176,7 +204,11 @@ public final class Strays {
             try {
                 LogSummary summary = LogSummary.read(log.getValue(), directory);
                 if (summary != null) {
-                    described.add(describe(log.getKey(), summary, StrayAlias.read(log.getValue(), directory)));
+                    described.add(describe(
+                            log.getKey(),
+                            summary,
+                            firstOffset(log.getValue(), summary),
+                            StrayAlias.read(log.getValue(), directory)));
                 }
             } catch (FileNotFoundException e) {
                 // With a directory that is still there, retention or compaction has taken a segment: the client
@@ -189,8 +221,21 @@ public final class Strays {
         return described;
     }
 
-    private static DescribedLog describe(Found log, LogSummary summary, @Nullable String alias) {
+    /** Below the first segment if the log continues in the bucket. */
+    private static long firstOffset(Disk disk, LogSummary log) throws IOException {
+        try {
+            return Math.min(
+                    log.startOffset(), TierFile.read(disk, log.directory()).startOffset());
+        } catch (FileNotFoundException e) {
+            return log.startOffset();
+        } catch (MalformedFileException e) {
+            return 0;
+        }
+    }
+
+    private static DescribedLog describe(Found log, LogSummary summary, long firstOffset, @Nullable String alias) {
         StrayNote note = summary.note();
+        long start = Math.max(firstOffset, note == null ? log.logStartOffset() : note.logStartOffset());
         return DescribedLog.builder()
                 .logDir(log.logDir())
                 .directory(log.directory())
@@ -198,8 +243,8 @@ public final class Strays {
                 .topic(summary.partition().topic())
                 .partition(summary.partition().partition())
                 .topicId(Objects.requireNonNullElse(summary.topicId(), Uuid.ZERO))
-                .startOffset(
-                        Math.max(summary.startOffset(), note == null ? log.logStartOffset() : note.logStartOffset()))
+                .startOffset(start)
+                .remoteEndOffset(start < summary.startOffset() ? summary.startOffset() : -1)
                 .endOffset(summary.endOffset())
                 .highestEpoch(summary.highestEpoch())
                 .bytes(summary.bytes())

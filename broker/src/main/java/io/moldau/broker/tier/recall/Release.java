@@ -205,19 +205,16 @@ public final class Release implements Duty {
         return replica.partition().role() instanceof Role.Leader leader ? leader.replicas() : List.of();
     }
 
-    /** No disk has the segments that are set aside: they stay until the log's start has passed them. */
+    /** No disk has the segments that are set aside: they stay until an operator discards them. */
     private CompletableFuture<Boolean> empty(Manifest manifest) {
         if (!goesOn()) {
             return completedFuture(false);
         }
         long start = replica.log().logStartOffset();
-        List<Manifest.SetAside> kept = manifest.setAside().stream()
-                .filter(each -> each.page().endOffset() > start && !tiering().deleteOnDisable())
-                .toList();
+
         return manifests
                 .write(manifest.withSegments(List.of(), List.of())
                         .withOffsets(start, start, List.of())
-                        .withSetAside(kept)
                         .withReleasing(false))
                 .thenCompose(written -> {
                     manifests.release();

@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.LogTier;
-import io.moldau.broker.log.checkpoint.EpochStart;
 import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.tier.Duty;
 import io.moldau.broker.tier.ManifestKeeper;
@@ -19,8 +18,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.ToLongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +42,9 @@ final class Claim implements Duty {
 
     /** The epoch in which the manifest was found, or made, to agree with the log of an unconfirmed topic. */
     private int agreedEpoch = -1;
+
+    /** Whether the log has led without the bucket's answer: a quick restart on an old disk keeps its leader epoch. */
+    private boolean ledUnchecked;
 
     Claim(TieredReplica replica, Orphans orphans) {
         this.replica = replica;
@@ -72,6 +75,7 @@ final class Claim implements Duty {
             return (found == null ? withoutManifest() : claim(found, epoch)).thenAccept(end -> {
                 if (stillLeads(epoch)) {
                     manifests.claim(epoch);
+                    ledUnchecked = false;
                     log.tier().setUploadedEnd(end);
                 }
             });
@@ -88,6 +92,7 @@ final class Claim implements Duty {
 
     /** An empty log has had its look at the objects before it began to lead, if it needed one. */
     private CompletableFuture<@Nullable Manifest> read() {
+        ledUnchecked |= replica.partition().continuity().isUnchecked();
         return log.endOffset() == 0 ? manifests.read() : Salvage.read(replica);
     }
 
@@ -113,10 +118,13 @@ final class Claim implements Duty {
                 agreedEpoch = epoch;
                 return completedFuture(null);
             }
-            boolean agrees = found == null || manifests.obstacle() != null || commonEnd(found) >= found.endOffset();
+            boolean isAdopted = replica.partition().continuity().isAdopted();
+            boolean agrees = found == null
+                    || manifests.obstacle() != null
+                    || (!isAdopted && commonEnd(found) >= found.endOffset());
             CompletableFuture<?> agreed = found == null || agrees
                     ? completedFuture(null)
-                    : agree(found, commonEnd(found))
+                    : agree(found)
                             .thenCompose(next -> manifests.leaderEpoch() == epoch
                                     ? manifests.write(next.withReleasing(false))
                                     : failedFuture(new IOException("the leader has changed")));
@@ -157,8 +165,7 @@ final class Claim implements Duty {
                     new IOException(replica.objects().key(RemotePartition.MANIFEST) + " is left alone: " + obstacle));
         }
         int era = replica.ports().writer().era();
-        return (manifests.isUncompared(found) ? comparedEnd(found) : completedFuture(commonEnd(found)))
-                .thenCompose(common -> agree(found, common))
+        return agree(found)
                 .thenCompose(agreed -> stillLeads(epoch)
                         ? manifests.write(agreed.withReleasing(false).withEra(era))
                         : failedFuture(new IOException("the leader has changed")))
@@ -178,6 +185,47 @@ final class Claim implements Duty {
                     : completedFuture(start);
         }
         return new ContentCheck(replica).sameEnd(found, commonEnd(found));
+    }
+
+    private CompletableFuture<Manifest> agree(Manifest found) {
+        Supplier<CompletableFuture<Manifest>> compared = () -> (manifests.isUncompared(found) || mayShareEpochs(found)
+                        ? comparedEnd(found)
+                        : completedFuture(commonEnd(found)))
+                .thenCompose(common -> agree(found, common));
+        if (!replica.partition().continuity().isAdopted()) {
+            return compared.get();
+        }
+        return adoptedFrom(found)
+                .thenCompose(
+                        source -> source.map(own -> revive(found, own.page().baseOffset(), own))
+                                .orElseGet(compared));
+    }
+
+    /** Whether the log may have other records than the bucket in the same leader epoch, which checksums would show. */
+    private boolean mayShareEpochs(Manifest found) {
+        return (replica.partition().continuity().isAdopted()
+                        || (ledUnchecked && found.leaderEpoch() == manifests.leaderEpoch()))
+                && !log.compaction().mayHaveGaps()
+                && log.integrity().quarantine().damaged().isEmpty();
+    }
+
+    /** The stray of the bucket from which the log's segments are copied, if it continues the manifest's older ones. */
+    private CompletableFuture<Optional<Manifest.SetAside>> adoptedFrom(Manifest found) {
+        long border = log.localStartOffset();
+        RemotePartition objects = replica.objects();
+        return objects.segmentAt(found, border - 1).thenCompose(before -> {
+            boolean continues = !log.tier().hasRemoteRecords()
+                    || (before != null && before.endOffset() == border && Lineage.commonEnd(log, found) >= border);
+            CompletableFuture<Optional<Manifest.SetAside>> source = completedFuture(Optional.empty());
+            for (Manifest.SetAside each : found.setAside()) {
+                if (continues && each.page().baseOffset() == border && found.startOffset() <= log.logStartOffset()) {
+                    source = source.thenCompose(earlier -> objects.segmentsOf(each.page())
+                            .thenCompose(segments -> LocalBytes.hasAll(replica, segments))
+                            .thenApply(same -> same ? Optional.of(each) : earlier));
+                }
+            }
+            return source;
+        });
     }
 
     /** The manifest with only this log's records, from the log's start or below up to at least its first segment. */
@@ -213,16 +261,23 @@ final class Claim implements Duty {
      * include the whole segment in which the lineages part.
      */
     private CompletableFuture<Manifest> revive(Manifest found, long common) {
-        List<EpochStart> epochs = log.epochs().entries();
-        ToLongFunction<Manifest.SetAside> reach = each -> Lineage.commonEnd(
-                epochs, each.epochs(), Math.min(log.endOffset(), each.page().endOffset()));
+
         Manifest.SetAside own = found.setAside().stream()
-                .filter(each -> each.page().baseOffset() <= common && reach.applyAsLong(each) > common)
-                .max(Comparator.comparingLong(reach))
+                .filter(each -> each.page().baseOffset() <= common && reach(each) > common)
+                .max(Comparator.comparingLong(this::reach))
                 .orElse(null);
-        if (own == null) {
-            return lacks(common);
-        }
+        return own == null ? lacks(common) : revive(found, common, own);
+    }
+
+    /** The offset up to which segments that are set aside have the log's leader epochs. */
+    private long reach(Manifest.SetAside aside) {
+        return Lineage.commonEnd(
+                log.epochs().entries(),
+                aside.epochs(),
+                Math.min(log.endOffset(), aside.page().endOffset()));
+    }
+
+    private CompletableFuture<Manifest> revive(Manifest found, long common, Manifest.SetAside own) {
         long border = own.page().baseOffset();
         RemotePartition objects = replica.objects();
         return objects.allSegments(found)
@@ -248,7 +303,7 @@ final class Claim implements Duty {
                                             Math.min(start, log.logStartOffset()),
                                             own.page().endOffset(),
                                             own.epochs())))
-                            .thenCompose(written -> agree(written, reach.applyAsLong(own)));
+                            .thenCompose(written -> agree(written, reach(own)));
                 }));
     }
 

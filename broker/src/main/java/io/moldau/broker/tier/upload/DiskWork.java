@@ -9,17 +9,27 @@ import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.DiskFile;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.broker.tier.TieredReplica;
+import java.io.EOFException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.zip.CRC32C;
 
 /** Runs what blocks on a replica's disk. On the partition's loop, where its futures complete. */
-record DiskWork(TieredReplica replica, LogContext context) {
+public record DiskWork(TieredReplica replica, LogContext context) {
 
-    DiskWork(TieredReplica replica) {
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    /** A step occupies a background thread, for which flushes may wait. */
+    private static final int STEP_BYTES = 4 << 20;
+
+    /** For the disk of its log. */
+    public DiskWork(TieredReplica replica) {
         this(replica, replica.log().integrity().context());
     }
 
@@ -42,7 +52,7 @@ record DiskWork(TieredReplica replica, LogContext context) {
     }
 
     /** Runs a step on open files until it returns false. */
-    CompletableFuture<Boolean> repeat(Callable<Boolean> step) {
+    public CompletableFuture<Boolean> repeat(Callable<Boolean> step) {
         var done = new CompletableFuture<Boolean>();
         repeat(step, done);
         return done;
@@ -63,7 +73,8 @@ record DiskWork(TieredReplica replica, LogContext context) {
     }
 
     /** An open file stays readable if the log moves or is deleted, so neither has to wait for the store. */
-    <T> CompletableFuture<T> withFile(String path, Disk.Access access, Function<DiskFile, CompletableFuture<T>> use) {
+    public <T> CompletableFuture<T> withFile(
+            String path, Disk.Access access, Function<DiskFile, CompletableFuture<T>> use) {
         return inDirectory(() -> context.disk().open(path, access))
                 .thenCompose(
                         file -> completedFuture(file).thenCompose(use).whenComplete((result, error) -> close(file)));
@@ -82,7 +93,8 @@ record DiskWork(TieredReplica replica, LogContext context) {
                         (closed, error) -> {});
     }
 
-    <T> CompletableFuture<T> inDirectory(Callable<T> work) {
+    /** Fails if the log is closed. */
+    public <T> CompletableFuture<T> inDirectory(Callable<T> work) {
         if (context.isClosed()) {
             return failedFuture(new IOException("the log is closed"));
         }
@@ -95,5 +107,26 @@ record DiskWork(TieredReplica replica, LogContext context) {
             }
         });
         return done;
+    }
+
+    /** The CRC-32C of an open file of this size. */
+    public CompletableFuture<Long> checksum(DiskFile file, long size) {
+        var crc = new CRC32C();
+
+        ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(size, BUFFER_BYTES));
+        var done = new AtomicLong();
+        return repeat(() -> {
+                    long end = Math.min(size, done.get() + STEP_BYTES);
+                    while (done.get() < end) {
+                        int bytes = file.read(buffer.clear(), done.get());
+                        if (bytes <= 0) {
+                            throw new EOFException(file + " is cut off");
+                        }
+                        done.addAndGet(bytes);
+                        crc.update(buffer.flip());
+                    }
+                    return end < size;
+                })
+                .thenApply(read -> crc.getValue());
     }
 }

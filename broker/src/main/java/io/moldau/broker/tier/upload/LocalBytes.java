@@ -17,9 +17,7 @@ import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,11 +25,6 @@ import org.jspecify.annotations.Nullable;
  * own offsets. Any thread reads; all else is on the partition's loop.
  */
 final class LocalBytes implements DiskFile {
-
-    private static final int BUFFER_BYTES = 64 << 10;
-
-    /** A step occupies a background thread, for which flushes may wait. */
-    private static final int STEP_BYTES = 4 << 20;
 
     private record Part(String path, long position, long bytes) {}
 
@@ -87,20 +80,7 @@ final class LocalBytes implements DiskFile {
 
     /** The CRC-32C of the bytes, while the files are open. */
     CompletableFuture<Long> checksum() {
-        var crc = new CRC32C();
-        long size = size();
-        ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(size, BUFFER_BYTES));
-        var done = new AtomicLong();
-        return new DiskWork(replica)
-                .repeat(() -> {
-                    long end = Math.min(size, done.get() + STEP_BYTES);
-                    while (done.get() < end) {
-                        done.addAndGet(read(buffer.clear(), done.get()));
-                        crc.update(buffer.flip());
-                    }
-                    return end < size;
-                })
-                .thenApply(read -> crc.getValue());
+        return new DiskWork(replica).checksum(this, size());
     }
 
     @Override

@@ -114,8 +114,7 @@ public final class RemoteRetention implements Duty {
         Manifest manifest = Tiering.claimed(replica);
         if (manifest == null) {
             return null;
-        } else if (manifest.startOffset() < log.orderedStartOffset()
-                || manifest.setAside().stream().anyMatch(this::hasExpired)) {
+        } else if (manifest.startOffset() < log.orderedStartOffset()) {
             return follow(manifest, Math.max(manifest.startOffset(), log.orderedStartOffset()));
         }
         TopicConfig.Retention rules = log.config().retention();
@@ -156,20 +155,9 @@ public final class RemoteRetention implements Duty {
                 .orElse(-1);
     }
 
-    private boolean hasExpired(Manifest.SetAside aside) {
-        TopicConfig.Retention rules = log.config().retention();
-        long timestamp = aside.page().maxTimestampMs();
-        long ageMs = replica.ports().clock().wallMs() - (timestamp < 0 ? aside.sinceMs() : timestamp);
-        return aside.page().endOffset() <= log.orderedStartOffset()
-                || (rules.enabled() && rules.maxAgeMs() >= 0 && ageMs > rules.maxAgeMs());
-    }
-
     /** Stores a manifest without what lies below the start, and then deletes that. */
     private CompletableFuture<Void> follow(Manifest manifest, long start) {
-        Manifest shorter = manifest.withOffsets(start, Math.max(start, manifest.endOffset()), manifest.epochs())
-                .withSetAside(manifest.setAside().stream()
-                        .filter(aside -> !hasExpired(aside))
-                        .toList());
+        Manifest shorter = manifest.withOffsets(start, Math.max(start, manifest.endOffset()), manifest.epochs());
         List<ManifestPage> pages = new ArrayList<>(manifest.pages());
         List<String> keys = new ArrayList<>();
         boolean dropsPages = pages.size() > 1 && pages.get(1).baseOffset() < start;
@@ -177,13 +165,12 @@ public final class RemoteRetention implements Duty {
             // Their objects are left to a sweep, which need not read them.
             pages.removeIf(page -> page.endOffset() <= start);
         }
-        boolean needsSweep =
-                dropsPages || shorter.setAside().size() < manifest.setAside().size();
+
         return trimFirst(pages, shorter, keys)
                 .thenCompose(trimmed ->
                         replica.manifests().write(shorter.withSegments(pages, kept(manifest.segments(), start, keys))))
                 .thenCompose(written -> {
-                    if (needsSweep) {
+                    if (dropsPages) {
                         orphans.request();
                     }
                     meter.deleteRequested(log.partition().topic(), manifest.segmentCount() - written.segmentCount());

@@ -1,7 +1,6 @@
 package io.moldau.broker.tier.upload;
 
 import static io.moldau.broker.tier.upload.TieredBroker.DIRECTORY;
-import static io.moldau.broker.tier.upload.TieredBroker.MANIFEST;
 import static io.moldau.broker.tier.upload.TieredBroker.PASS_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -155,7 +154,9 @@ class ClaimTest {
         other.segments(4);
         other.run(log -> log.advanceLogStartOffset(10));
         timeline.advance(2 * PASS_MS);
-        assertThat(bucket.keys(DIRECTORY)).containsExactly(MANIFEST);
+        assertThat(other.remoteSegments()).isEmpty();
+        assertThat(other.manifest().setAside()).hasSize(1);
+        other.assertNoOrphans();
     }
 
     @Test

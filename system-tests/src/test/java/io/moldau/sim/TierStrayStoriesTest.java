@@ -1,0 +1,163 @@
+package io.moldau.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.admin.StoredLog;
+import io.moldau.broker.maintenance.stray.StrayAlarm;
+import io.moldau.broker.tier.bucket.Bucket;
+import io.moldau.sim.bucket.BucketFault;
+import io.moldau.sim.check.BucketLog;
+import io.moldau.sim.client.SimReader;
+import io.moldau.sim.client.SimWriter;
+import io.moldau.sim.disk.SimDisk;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Records in the bucket that no replica serves, and the commands of production that find them and bring them back. */
+@ExtendWith(QuietLog.class)
+class TierStrayStoriesTest {
+    private static final int LIMIT_MS = 60_000;
+
+    private final World world = new World(1);
+    private final SimCommands commands = new SimCommands(world);
+
+    private void begin(int brokers) {
+        world.invariants().suspend();
+        world.addTieredBrokers(
+                brokers,
+                Map.of(
+                        "default.replication.factor",
+                        "" + brokers,
+                        "min.insync.replicas",
+                        "1",
+                        "moldau.remote.upload.max.age.ms",
+                        "200",
+                        "auto.create.topics.enable",
+                        "false"));
+        world.timeline().afterEachEvent(() -> {}); // the stories lose and discard records
+        world.createTieredTopic("orders", 1, Map.of("local.retention.ms", "1"));
+        write();
+    }
+
+    private void write() {
+        SimWriter writer = world.writer("orders", 1, SimWriter.Acks.ALL).unchecked();
+        world.runUntil(() -> writer.acknowledged() >= 10, LIMIT_MS, "records");
+        writer.finish();
+        world.runUntil(writer::isDone, LIMIT_MS, "the last records");
+        world.runFor(2_000);
+        world.brokers().forEach(node -> node.disk().flush());
+    }
+
+    private BucketLog remote() {
+        return BucketLog.all(world.bucket()).get(0);
+    }
+
+    private void readUpTo(String topic, long end) {
+        world.runUntil(() -> world.endOffset(topic, 0) == end, LIMIT_MS, "a leader with all records");
+        SimReader reader = world.reader(topic, 1);
+        world.runUntil(() -> reader.nextOffset(0) == end, LIMIT_MS, "all records");
+    }
+
+    /** An old disk leads and writes while the bucket is down. Returns what the bucket had before. */
+    private BucketLog diverge() throws IOException {
+        begin(1);
+        SimNode broker = world.broker(1);
+        SimDisk.Copy disk = broker.disk().copy("");
+        write();
+        BucketLog before = remote();
+        broker.kill();
+        broker.disk().restore(disk);
+        world.bucket().inject(BucketFault.FAILING);
+        broker.start();
+        write();
+        world.bucket().heal();
+        world.runUntil(() -> broker.alarms().isRaised(StrayAlarm.NAME), LIMIT_MS, "the alarm");
+        world.runFor(2_000);
+        return before;
+    }
+
+    private StoredLog inBucket() {
+        List<StoredLog> found =
+                commands.strays().stream().filter(StoredLog::isInBucket).toList();
+        assertThat(found).hasSize(1);
+        return found.get(0);
+    }
+
+    @Test
+    void anAdoptionExchangesTheTwoHistories() throws IOException {
+        BucketLog first = diverge();
+        BucketLog second = remote();
+
+        commands.adopt(inBucket());
+
+        readUpTo("orders", first.manifest().endOffset());
+        world.runUntil(() -> remote().segments().equals(first.segments()), LIMIT_MS, "the first history");
+        world.runFor(1_000);
+        assertThat(inBucket().endOffset()).isEqualTo(second.manifest().endOffset());
+
+        // The replaced log has all its records in the bucket.
+        commands.adopt(commands.strays().stream()
+                .filter(StoredLog::continuesInBucket)
+                .findFirst()
+                .orElseThrow());
+
+        readUpTo("orders", second.manifest().endOffset());
+        assertThat(remote().segments()).isEqualTo(second.segments());
+    }
+
+    @Test
+    void aStrayOutlivesRetentionUntilItIsDiscarded() throws IOException {
+        diverge();
+        world.operator().configure("orders", "retention.ms", "1");
+        world.runFor(3_000);
+        assertThat(remote().segments()).isEmpty();
+        StoredLog stray = inBucket();
+
+        commands.ask(admin -> admin.strays().discard(stray));
+
+        assertThat(world.bucket().keys(remote().directory()))
+                .singleElement()
+                .asString()
+                .endsWith("manifest.json");
+        assertThat(world.broker(1).alarms().isRaised(StrayAlarm.NAME)).isFalse();
+    }
+
+    @Test
+    void theObjectsAloneBringAPartitionBack() {
+        begin(1);
+        BucketLog before = remote();
+        world.broker(1).kill();
+        world.broker(1).loseDisk(0);
+        world.bucket().remove(before.directory() + "manifest.json");
+
+        world.broker(1).start();
+
+        readUpTo("orders", before.manifest().endOffset());
+        assertThat(remote().keys()).isEqualTo(before.keys());
+    }
+
+    @Test
+    void aFollowerUploadsWhatTheBucketHasLostBeforeItSkipsAhead() {
+        begin(2);
+        SimNode follower = world.broker(3 - world.store().leader(remote().partition()));
+        List<String> older = world.bucket().keys(Bucket.TOPICS);
+        world.bucket().inject(BucketFault.FAILING, request -> request.process().startsWith("b" + follower.id()));
+        write();
+        follower.hold();
+        List<String> lost = world.bucket().keys(Bucket.TOPICS).stream()
+                .filter(key -> key.endsWith(".log") && !older.contains(key))
+                .toList();
+        write();
+        lost.forEach(world.bucket()::remove);
+        world.bucket().heal();
+
+        follower.ensureRunning();
+
+        world.runUntil(() -> world.store().inSync(remote().partition()).size() == 2, LIMIT_MS, "the follower");
+        assertThat(lost).isNotEmpty().allMatch(world.bucket()::has);
+        assertThat(commands.strays()).isEmpty();
+    }
+}
