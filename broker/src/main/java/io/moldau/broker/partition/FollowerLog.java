@@ -167,8 +167,14 @@ public final class FollowerLog {
             truncateTo(commonEnd(diverging));
             return;
         }
+        ByteBuffer records = result.records();
+        ByteBuffer valid =
+                records.hasRemaining() ? records.slice(records.position(), validBytes(records, leaderEpoch)) : records;
+        if (valid.hasRemaining() && givesWayTo(new RecordBatch().wrapStored(valid, 0))) {
+            return;
+        }
         uncomparedEnd = 0;
-        append(result.records(), leaderEpoch);
+        append(valid);
         adoptBounds(result);
     }
 
@@ -200,11 +206,24 @@ public final class FollowerLog {
         return own.endOffset() < 0 ? diverging.endOffset() : Math.min(own.endOffset(), diverging.endOffset());
     }
 
-    private void append(ByteBuffer records, int leaderEpoch) {
-        if (!records.hasRemaining()) {
-            return;
+    /**
+     * Truncates the log if the leader's next batch spans its end. Where either log has records of format 0 or 1, no
+     * epoch shows that divergence.
+     */
+    private boolean givesWayTo(RecordBatch next) {
+        long end = log.endOffset();
+        boolean diverges = !next.isLegacy()
+                && next.baseOffset() < end
+                && next.lastOffset() >= end
+                && log.sizeInBytes() > 0
+                && log.epochs().epochFor(end - 1) != next.partitionLeaderEpoch();
+        if (diverges) {
+            truncateTo(next.baseOffset());
         }
-        ByteBuffer valid = records.slice(records.position(), validBytes(records, leaderEpoch));
+        return diverges;
+    }
+
+    private void append(ByteBuffer valid) {
         if (valid.hasRemaining()) {
             int bytes = log.appendAsFollower(valid, nowMs());
             metrics.add(TopicMetric.REPLICATION_BYTES_IN, bytes);

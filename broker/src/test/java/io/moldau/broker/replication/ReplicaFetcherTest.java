@@ -344,6 +344,18 @@ class ReplicaFetcherTest {
                 .isOne();
     }
 
+    /** Records of formats 0 and 1 have no epoch, so the leader cannot say where the logs diverge. */
+    @Test
+    void aLogWithoutEpochsGivesWayToABatchThatSpansItsEnd() {
+        follow(ZERO, TOPIC_ID, 1);
+        answer(SESSION, data(ZERO).records(batch(0, 1, -1)).highWatermark(1).build());
+        answer(SESSION, data(ZERO).records(batch(1, 1, -1)).highWatermark(1).build());
+        answer(SESSION, data(ZERO).records(batch(1, 3, 1)).highWatermark(4).build());
+        assertThat(end(ZERO)).isOne();
+        answer(SESSION, data(ZERO).records(batch(1, 3, 1)).highWatermark(4).build());
+        assertThat(end(ZERO)).isEqualTo(4);
+    }
+
     @Test
     void theHighWatermarkFollowsTheLeadersAndNeverDecreases() {
         follow(ZERO, TOPIC_ID, 0);
