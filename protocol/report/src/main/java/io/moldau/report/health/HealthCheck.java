@@ -125,7 +125,8 @@ enum HealthCheck implements Check {
                                     ? lookAt(broker, facts)
                                             + ", and check that the controller reaches its inter-broker listener"
                                     : revive(broker, facts)
-                                            + "; if it is gone for good, move the replicas of the partitions that have a leader to other brokers: moldau partition reassign"));
+                                            + "; if it is gone for good, move the replicas of the partitions that have a leader to other brokers: moldau partition reassign;"
+                                            + " after an unclean election keep its disks, which may have records that no other broker has"));
         }
     },
     OFFLINE_PARTITION {
