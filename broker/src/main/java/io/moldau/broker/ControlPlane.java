@@ -26,6 +26,7 @@ import io.moldau.broker.control.ControllerChannel;
 import io.moldau.broker.control.ControllerRequests;
 import io.moldau.broker.control.Forwarder;
 import io.moldau.broker.control.IsrRequests;
+import io.moldau.broker.control.LeadershipCheck;
 import io.moldau.broker.control.MembershipAlarms;
 import io.moldau.broker.control.ProducerIdRequests;
 import io.moldau.broker.coordinator.topics.InternalTopics;
@@ -117,7 +118,13 @@ final class ControlPlane implements Part {
         this.otherBrokers = new NetworkChannel(dialer, listener);
         this.hangs = config.hangTimeoutMs() > 0
                 ? Optional.of(new HangWatch(
-                        id, config.hangTimeoutMs(), config.sessionTimeoutMs(), ports.store(), dialer, listener))
+                        id,
+                        config.hangTimeoutMs(),
+                        config.sessionTimeoutMs(),
+                        ports.store(),
+                        dialer,
+                        listener,
+                        new LeadershipCheck(partitions, ports.store(), ports.controllerLoop())))
                 : Optional.empty();
         this.controller = new Controller(
                 new ControllerContext(

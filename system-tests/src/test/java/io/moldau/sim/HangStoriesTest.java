@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.Broker;
+import io.moldau.broker.log.Batches;
 import io.moldau.chaos.history.Value;
 import io.moldau.controller.store.ControllerNode;
 import io.moldau.controller.store.StorePaths;
+import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.check.BrokenRuleError;
 import io.moldau.sim.check.ReadRules;
@@ -16,6 +18,7 @@ import io.moldau.sim.client.SimWriter;
 import io.moldau.sim.plant.MisstatesHangTimeout;
 import io.moldau.sim.plant.Plant;
 import io.moldau.sim.store.Reachability;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -236,6 +239,35 @@ class HangStoriesTest {
         if (!missing.isEmpty()) {
             throw Rule.WOKEN_LEADER_LOSES_NOTHING.broken("broker " + victim, missing.toString());
         }
+    }
+
+    @Test
+    void aWokenLeaderDoubtsUntilItHasItsNewRoles() {
+        start(false);
+        int victim = standby();
+        TopicPartition led = PARTITIONS.stream()
+                .filter(id -> world.store().leader(id) == victim)
+                .findFirst()
+                .orElseThrow();
+        SimNode node = world.broker(victim);
+        node.pause();
+        world.runUntil(() -> !isInSync(victim), REPLACED_MS, "the failover");
+        world.network().partition(node.host(), world.broker(controller()).host());
+        node.resume();
+        world.runFor(10_000);
+
+        var shard = Objects.requireNonNull(node.broker()).partitions().shardOf(led);
+        List<ErrorCode> answers = new ArrayList<>();
+        shard.loop()
+                .execute(() -> shard.require(led)
+                        .appends()
+                        .append(
+                                Batches.of(1, node.clock().wallMs()).buffer(),
+                                (short) 1,
+                                1_000,
+                                reply -> answers.add(reply.error())));
+        world.runFor(2_000);
+        assertThat(answers).containsExactly(ErrorCode.REQUEST_TIMED_OUT);
     }
 
     /** It returns with the same registration to the same controller. */

@@ -11,6 +11,7 @@ import io.moldau.protocol.runtime.ContainedLoop;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes to the log of one partition while this replica leads, and replies when the records are as safe as the producer
@@ -130,7 +131,7 @@ public final class Appends {
                     reply.accept(AppendReply.failed(ErrorCode.UNKNOWN_SERVER_ERROR, null));
                 });
             } else {
-                reply.accept(AppendReply.failed(
+                reply.accept(refusal(
                         error, "the coordinator does not confirm that the transaction includes this partition"));
             }
             onRelease.run();
@@ -205,8 +206,17 @@ public final class Appends {
             }
             return attempt.run(ports.clock().wallMs());
         } catch (ApiException e) {
-            return AppendReply.failed(e.error(), e.getMessage());
+            return refusal(e.error(), e.getMessage());
         }
+    }
+
+    /** A replaced leader lacks the batches and markers that its successor has taken, and these errors end a producer. */
+    private AppendReply refusal(ErrorCode error, @Nullable String message) {
+        boolean blamesProducer =
+                error == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER || error == ErrorCode.INVALID_TXN_STATE;
+        return blamesProducer && ports.replication().doubts().getAsBoolean()
+                ? AppendReply.failed(ErrorCode.NOT_LEADER_OR_FOLLOWER, "another broker may lead the partition by now")
+                : AppendReply.failed(error, message);
     }
 
     private AppendReply validateAndWrite(ByteBuffer records, long wallMs, Write write) {

@@ -41,7 +41,7 @@ public final class Partitions {
     }
 
     /** The broker that has these partitions. */
-    int brokerId() {
+    public int brokerId() {
         return brokerId;
     }
 

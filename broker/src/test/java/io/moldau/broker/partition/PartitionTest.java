@@ -155,6 +155,20 @@ class PartitionTest {
         assertThat(one(deposed).error()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
 
+    @Test
+    void aLeaderInDoubtBlamesNoProducerForAGap() {
+        follow(0, BROKER, List.of(BROKER), List.of(BROKER, OTHER));
+        fixture.append(ZERO, Batches.of(1, nowMs(), 7, 0, 0), (short) -1, 5_000);
+        fixture.doubts = true;
+        assertThat(one(fixture.append(ZERO, Batches.of(1, nowMs(), 7, 0, 2), (short) -1, 5_000))
+                        .error())
+                .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        fixture.doubts = false;
+        assertThat(one(fixture.append(ZERO, Batches.of(1, nowMs(), 7, 0, 2), (short) -1, 5_000))
+                        .error())
+                .isEqualTo(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    }
+
     private boolean[] handOver() {
         boolean[] ready = new boolean[1];
         fixture.controllerLoop.execute(

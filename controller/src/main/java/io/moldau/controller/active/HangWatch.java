@@ -48,6 +48,13 @@ public final class HangWatch {
         void onReturned();
     }
 
+    /** The roles of this broker's replicas; called, and answers, on the store's loop. */
+    @FunctionalInterface
+    public interface Roles {
+        /** {@code done} receives whether the store has given none of the partitions that it leads another leader. */
+        void check(Consumer<Outcome<Boolean>> done);
+    }
+
     private record Returned(long atMs, long patienceMs) {}
 
     private final int brokerId;
@@ -83,7 +90,8 @@ public final class HangWatch {
             int sessionTimeoutMs,
             MetadataStore store,
             Dialer dialer,
-            String interBrokerListener) {
+            String interBrokerListener,
+            Roles roles) {
         RpcOptions usual = dialer.options();
         this.brokerId = brokerId;
         this.sessionTimeoutMs = sessionTimeoutMs;
@@ -98,7 +106,7 @@ public final class HangWatch {
                 loop,
                 new RpcOptions(usual.clientId(), timeoutMs, timeoutMs, 1, usual.connection(), usual.security()));
         this.interBrokerListener = interBrokerListener;
-        this.doubt = new Doubt(clock, timeoutMs, sessionTimeoutMs);
+        this.doubt = new Doubt(clock, timeoutMs, sessionTimeoutMs, roles);
     }
 
     /** Whether the partitions of this broker may have other leaders without its knowledge. Any thread may call. */
@@ -110,6 +118,7 @@ public final class HangWatch {
     public void close() {
         onSessionEnd();
         watch(List.of());
+        doubt.close();
     }
 
     void listen(Listener verdicts) {
