@@ -2,6 +2,7 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Alarm;
 import io.moldau.sim.client.SimWriter;
 import java.nio.charset.StandardCharsets;
@@ -80,6 +81,22 @@ class BegunAnewStoriesTest {
         world.operator().deleteTopic(TOPIC);
 
         world.runUntil(() -> alarms(node).isEmpty() && !node.disk().exists(FILE), 30_000, "the end of the alarm");
+    }
+
+    @Test
+    void theAlarmOutlivesAMoveOfThePartition() {
+        SimNode node = startWith(2);
+        var orders = new TopicPartition(TOPIC, 0);
+        world.invariants().suspend();
+        world.operator().reassign(orders, List.of(1));
+        world.runFor(10_000);
+        restart(node, () -> node.loseDisk(0));
+
+        world.operator().reassign(orders, List.of(2));
+        world.runUntil(() -> !node.disk().exists("orders-0"), 30_000, "the move");
+        restart(node, () -> {});
+
+        assertThat(alarms(node)).hasSize(1);
     }
 
     @Test

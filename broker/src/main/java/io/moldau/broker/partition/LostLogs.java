@@ -75,8 +75,7 @@ public final class LostLogs {
                 var listing = new Listing(directories.get(i), background);
                 lost.put(listing.dir, listing);
                 if (found != null) {
-                    found.get(i).stream().filter(id -> store.find(id) != null).forEach(listing.partitions::add);
-                    listing.isChanged = listing.partitions.size() < found.get(i).size();
+                    listing.partitions.addAll(found.get(i));
                     listing.proceed();
                 }
             }
@@ -122,9 +121,13 @@ public final class LostLogs {
         }
     }
 
-    /** The replica is removed, or gets another log. */
-    void forget(TopicPartition partition) {
+    /** The replica is removed. The alarm stays: a partition that has moved still lacks the records. */
+    void onRemoved(TopicPartition partition) {
         replaced.remove(partition);
+    }
+
+    /** The topic is deleted, or the replica gets another log. */
+    void forget(TopicPartition partition) {
         for (Listing listing : lost.values()) {
             if (listing.partitions.remove(partition)) {
                 listing.onChange();

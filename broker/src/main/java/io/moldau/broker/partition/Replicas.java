@@ -418,6 +418,7 @@ public final class Replicas {
     private void replace(AssignedReplica assigned, Supplier<Disposal> disposal, Consumer<ErrorCode> done) {
         remove(assigned.partition(), UNCHECKED_EPOCH, hadRole -> disposal.get(), removed -> {
             if (removed == ErrorCode.NONE && !stopped) {
+                lostLogs.forget(assigned.partition());
                 create(assigned, done);
             } else {
                 done.accept(removed);
@@ -511,6 +512,9 @@ public final class Replicas {
             done.accept(ErrorCode.FENCED_LEADER_EPOCH);
             return;
         }
+        if (stop.delete() && factsOf(partition, topics).deleting()) {
+            lostLogs.forget(partition);
+        }
         Log log = store.find(partition);
         remove(
                 partition,
@@ -592,6 +596,7 @@ public final class Replicas {
      * @param done runs on this loop; receives NONE also if there is no log
      */
     public void setAside(TopicPartition partition, String reason, Consumer<ErrorCode> done) {
+        lostLogs.forget(partition);
         inTurn(removed -> remove(partition, UNCHECKED_EPOCH, hadRole -> Disposal.setAside(reason), removed), done);
     }
 
@@ -727,7 +732,7 @@ public final class Replicas {
 
     private void dispose(TopicPartition id, Disposal disposal, Consumer<ErrorCode> done) {
         Stream.of(ofOtherTopics, ahead, withoutLog, contradicted).forEach(refused -> refused.set(id, false));
-        lostLogs.forget(id);
+        lostLogs.onRemoved(id);
         departures.forget(id);
         copiedAgainIn.remove(id);
         store.delete(
