@@ -164,7 +164,8 @@ class HangStoriesTest {
     @ValueSource(booleans = {false, true})
     void anOutageOfTheStoreChangesNothing(boolean onQuorum) {
         start(onQuorum);
-        requireNoFailover(onQuorum ? new Fault.QuorumOutage() : new Fault.StoreOutage(), 3_500);
+        // A client of ZooKeeper may take 3 s more to connect again, and gives its session up after 6 s.
+        requireNoFailover(onQuorum ? new Fault.QuorumOutage() : new Fault.StoreOutage(), onQuorum ? 3_500 : 2_900);
     }
 
     @Test
