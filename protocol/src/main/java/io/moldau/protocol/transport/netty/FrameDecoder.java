@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A frame that arrives in one read is a slice of the read buffer. Other frames are collected in a buffer of their
  * own, which grows with the received bytes, at most fourfold at a time, and not by the size prefix. The budget includes
  * the bytes of unfinished frames and of frames in use; input that waits at a frame boundary is limited to one read of
- * the socket, and without epoll to 64 KiB more.
+ * the socket.
  *
  * <p>A connection without a budget receives responses that it has asked for, and believes a prefix of up to 16 MiB.
  */
@@ -37,7 +37,8 @@ final class FrameDecoder {
     private final Consumer<ByteBuf> frames;
 
     /**
-     * Bytes from the socket that are not decoded yet. More than one buffer only while reading is off.
+     * Bytes from the socket that are not decoded yet. More than one buffer only if a read was in progress when reading
+     * stopped.
      */
     private final ArrayDeque<ByteBuf> input = new ArrayDeque<>();
 
@@ -100,15 +101,6 @@ final class FrameDecoder {
     /** The size of the frame that has started last; 0 before the first. */
     int latestFrameBytes() {
         return latestFrameBytes;
-    }
-
-    /** The bytes of memory that the undecoded input holds. */
-    int inputCapacity() {
-        int bytes = 0;
-        for (ByteBuf buffer : input) {
-            bytes += buffer.capacity();
-        }
-        return bytes;
     }
 
     /** Whether a frame has arrived in part. */

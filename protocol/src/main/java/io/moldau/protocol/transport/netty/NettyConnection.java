@@ -17,7 +17,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.ReferenceCounted;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -35,8 +34,6 @@ import org.jspecify.annotations.Nullable;
 sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Connection permits TlsConnection {
     /** Up to this size, to copy a frame with records costs less than a system call and a packet for each part. */
     private static final int MAX_MERGED_BYTES = 32 * 1024;
-
-    private static final int MAX_READ_AHEAD_BYTES = 64 * 1024;
 
     final Channel channel;
     final ConnectionHandler handler;
@@ -267,16 +264,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
 
     /** Whether to read from the socket now. */
     boolean wantsBytes() {
-        return decoder.isReceiving() || (reading && !waitingForBudget) || looksForEnd();
-    }
-
-    /** Epoll reports the end of a client while reading is off. NIO finds it only behind the requests that wait. */
-    private boolean looksForEnd() {
-        return channel instanceof NioSocketChannel
-                && channel.parent() != null
-                && !waitingForBudget
-                && !peerClosed
-                && decoder.inputCapacity() < MAX_READ_AHEAD_BYTES;
+        return decoder.isReceiving() || (reading && !waitingForBudget);
     }
 
     final boolean isEnded() {
