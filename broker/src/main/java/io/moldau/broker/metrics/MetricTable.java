@@ -9,8 +9,8 @@ import io.moldau.protocol.runtime.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -28,7 +28,7 @@ public final class MetricTable {
     /** A metric with its name. */
     public record Named(MetricName name, Metric metric) {}
 
-    private final Map<String, Named> byBean = new ConcurrentSkipListMap<>();
+    private final Map<String, Named> byBean = new ConcurrentHashMap<>();
     private final List<Runnable> tasks = new CopyOnWriteArrayList<>();
     private final List<Details> details = new CopyOnWriteArrayList<>();
     private final Supplier<BrokerSnapshot> snapshot;
@@ -82,12 +82,12 @@ public final class MetricTable {
 
     /** The metrics in the order of their MBeans' names, without the {@link #details}. */
     public List<Named> registered() {
-        return List.copyOf(byBean.values());
+        return List.copyOf(new TreeMap<>(byBean).values());
     }
 
     /** The {@link #registered} metrics, and then the {@link #details}. */
     public List<Named> all() {
-        List<Named> all = new ArrayList<>(byBean.values());
+        List<Named> all = new ArrayList<>(registered());
         all.addAll(details());
         return all;
     }
