@@ -472,10 +472,11 @@ public final class LogLoader {
         }
     }
 
-    /** Deletes the segments after damage: with them, the log would have a hole. */
+    /** Takes the segments after damage from the log. */
     private static void dropAfter(LogContext context, SegmentList segments, int index) throws IOException {
-        for (Segment lost : segments.removeFrom(index + 1)) {
-            LOG.warn("{} in {}: dropping {}, which is behind the damage", context.partition(), context.dir(), lost);
+        List<Segment> severed = segments.removeFrom(index + 1);
+        SeveredSegments.setAside(context, readTopicId(context), severed);
+        for (Segment lost : severed) {
             delete(context.disk(), lost);
         }
     }

@@ -114,6 +114,20 @@ class DamageTest {
         }
     }
 
+    @Test
+    void theSegmentsBehindDamageBecomeAStray() throws IOException {
+        SimDisk disk = logDirectory(false);
+        disk.delete("recovery-point-offset-checkpoint");
+        List<String> logs = files(disk, ".log");
+        SimDisk damaged = copyWith(disk, logs.get(0), bytes -> Arrays.copyOf(bytes, bytes.length - 1));
+        fixture(damaged).open();
+        assertThat(files(damaged, ".log").stream()
+                        .filter(path -> path.contains("-stray/"))
+                        .map(damaged::bytes))
+                .containsExactlyElementsOf(
+                        logs.stream().skip(1).map(disk::bytes).toList());
+    }
+
     /** Otherwise a replica without some records could become the leader, and the others would truncate theirs. */
     @Test
     void recordsCutForDamageAreReportedAsLostUntilTheControllerKnows() throws IOException {

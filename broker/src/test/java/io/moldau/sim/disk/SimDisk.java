@@ -442,8 +442,13 @@ public final class SimDisk implements Disk {
         if (node == null) {
             throw new FileNotFoundException(from + " does not exist");
         }
-        if (parent != directory(parentOf(to))) {
-            throw new IOException("the log never moves a file to another directory: " + from + " to " + to);
+        Directory target = directory(parentOf(to));
+        if (parent != target) {
+            // Each directory has a journal of its own here, so only a durable move is atomic.
+            target.putDurably(newName, node);
+            parent.change(names -> names.remove(oldName));
+            parent.sync();
+            return;
         }
         parent.change(names -> {
             names.remove(oldName);
