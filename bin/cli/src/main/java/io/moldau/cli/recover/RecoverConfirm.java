@@ -242,7 +242,9 @@ public final class RecoverConfirm extends AdminCommand {
             totalBytes += left;
             for (SegmentDescription segment : segments) {
                 left -= segment.bytes();
-                boolean isOld = maxAgeMs >= 0 && clock.millis() - segment.ageStartMs() > maxAgeMs;
+                // A repair may fill the place of a lost file with records of any age.
+                boolean isMissing = segment.bytes() == 0 && segment.endOffset() > segment.baseOffset();
+                boolean isOld = maxAgeMs >= 0 && (isMissing || clock.millis() - segment.ageStartMs() > maxAgeMs);
                 if (!isOld && !(maxBytes >= 0 && left >= maxBytes)) {
                     break;
                 }
@@ -251,10 +253,10 @@ public final class RecoverConfirm extends AdminCommand {
             }
         }
         int unknown = topic.partitions().size() - logs.size();
-        if (bytes == 0 && unknown > 0) {
+        if (offsets == 0 && unknown > 0) {
             return "UNKNOWN: " + unknown + " partitions without a leader are not counted";
         }
-        return (bytes == 0
+        return (offsets == 0
                         ? "retention deletes nothing yet"
                         : "retention DELETES %d offsets at once, %s of %s"
                                 .formatted(offsets, Quantity.bytes(bytes), Quantity.bytes(totalBytes)))
