@@ -48,13 +48,15 @@ final class BucketMistakes {
         }
     }
 
-    /** Undoes {@link #displace}, and throws the other bucket away. Does nothing otherwise. */
+    /** Undoes {@link #displace}; the other bucket keeps what it has got. Does nothing otherwise. */
     void putBack() {
         SimObjectStore back = own;
         if (back != null) {
             own = null;
-            restore(objectsOf(back));
-            fill(back, Map.of());
+            world.timeline().note("BUCKET is the right one again");
+            Map<String, byte[]> misplaced = backUp();
+            fill(world.bucket(), objectsOf(back));
+            fill(back, misplaced);
         }
     }
 

@@ -21,18 +21,21 @@ enum ClusterShape {
     SINGLE(1, 1, null);
 
     /** Each record fills a segment, and waits are short where no fault depends on them. */
-    private static final Map<String, String> BROKERS = Map.of(
-            "auto.create.topics.enable", "false",
-            "log.segment.bytes", "200",
-            "log.retention.check.interval.ms", "200",
-            "log.segment.delete.delay.ms", "100",
-            "zookeeper.session.timeout.ms", "900",
-            "zookeeper.connection.timeout.ms", "6000",
-            "replica.fetch.backoff.ms", "100",
-            "moldau.remote.alarm.delay.ms", "200");
+    private static final Map<String, String> BROKERS = Map.ofEntries(
+            Map.entry("auto.create.topics.enable", "false"),
+            Map.entry("log.segment.bytes", "200"),
+            Map.entry("log.retention.check.interval.ms", "200"),
+            Map.entry("log.segment.delete.delay.ms", "100"),
+            Map.entry("zookeeper.session.timeout.ms", "900"),
+            Map.entry("zookeeper.connection.timeout.ms", "6000"),
+            Map.entry("replica.fetch.backoff.ms", "100"),
+            Map.entry("remote.log.manager.task.retry.backoff.ms", "200"),
+            Map.entry("remote.log.manager.task.retry.backoff.max.ms", "200"),
+            Map.entry("moldau.remote.orphans.recheck.ms", "400"),
+            Map.entry("moldau.remote.alarm.delay.ms", "200"));
 
     final int replicas;
-    private final int minInSync;
+    final int minInSync;
     private final @Nullable String localBytes;
 
     ClusterShape(int replicas, int minInSync, @Nullable String localBytes) {
@@ -43,11 +46,6 @@ enum ClusterShape {
 
     boolean isTiered() {
         return localBytes != null;
-    }
-
-    /** Whether the longest sequences run on it. */
-    boolean isBasic() {
-        return this == PAIR || this == TIERED_PAIR || this == TIERED_SINGLE;
     }
 
     Map<String, String> brokerSettings() {

@@ -3,6 +3,7 @@ package io.moldau.sim;
 import io.moldau.broker.log.checkpoint.MetaProperties;
 import io.moldau.controller.store.MemoryTree.Backup;
 import io.moldau.controller.store.StorePaths;
+import java.util.List;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -64,6 +65,32 @@ interface Disaster {
                                 ? new Mistake.WrongStore(chance.nextBoolean())
                                 : new Mistake.TopicIdDropped(Simulation.TOPIC));
         };
+    }
+
+    /** The bucket is an empty one until the operator notices. */
+    final class WrongBucket implements Disaster {
+        private @Nullable BucketMistakes bucket;
+
+        @Override
+        public void strike(World world) {
+            world.invariants().suspend();
+            bucket = new BucketMistakes(world);
+            bucket.displace();
+        }
+
+        @Override
+        public void correct(World world) {
+            List<SimNode> running =
+                    world.brokers().stream().filter(SimNode::isRunning).toList();
+            running.forEach(SimNode::kill);
+            Objects.requireNonNull(bucket).putBack();
+            running.forEach(SimNode::ensureRunning);
+        }
+
+        @Override
+        public String toString() {
+            return "WrongBucket[]";
+        }
     }
 
     /** A machine never returns. */

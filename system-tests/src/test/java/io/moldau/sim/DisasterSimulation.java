@@ -1,7 +1,11 @@
 package io.moldau.sim;
 
 import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
+import io.moldau.broker.tier.restore.Resumption;
+import io.moldau.broker.tier.writer.WriterGuard;
+import io.moldau.config.TopicTiering;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.wire.Uuid;
 import io.moldau.sim.Disaster.Halt;
 import io.moldau.sim.Schedule.Entry;
 import io.moldau.sim.check.AcknowledgedRecords.Survivors;
@@ -15,12 +19,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One run on one seed. A cluster with a topic that is to be kept for ever goes through ordinary faults and a user's
@@ -76,6 +82,7 @@ final class DisasterSimulation implements Run {
     private Halt halt;
     private List<Disaster> disasters = new ArrayList<>();
     private LastChange lastChange;
+    private @Nullable Uuid lastTopicId;
     private boolean stranded;
 
     DisasterSimulation(long seed, boolean onQuorum, int maxFaults) {
@@ -153,6 +160,17 @@ final class DisasterSimulation implements Run {
     DisasterSimulation focused(Halt how, Disaster... these) {
         halt = how;
         disasters = List.of(these);
+        return this;
+    }
+
+    /** Tiers the topic. After one halt in four the brokers also start with a wrong bucket. */
+    DisasterSimulation tiered() {
+        settings.putAll(TieredRun.BROKERS);
+        TieredTopic.BROKERS.forEach(settings::putIfAbsent);
+        topic.putAll(TieredTopic.SETTINGS);
+        if (halt != Halt.NONE && chance.nextInt(4) == 0) {
+            disasters.add(new Disaster.WrongBucket());
+        }
         return this;
     }
 
@@ -263,6 +281,7 @@ final class DisasterSimulation implements Run {
     private void survive() {
         world.timeline().note("DISASTER");
         halt();
+        lastTopicId = world.store().topicId(TOPIC);
         long creation = world.store().creationOf(TOPIC);
         disasters.forEach(disaster -> disaster.strike(world));
         boolean isKnowable = disasters.size() == 1 && disasters.get(0).leavesEvidence(halt);
@@ -359,6 +378,7 @@ final class DisasterSimulation implements Run {
             requireRecords(); // the controller has compared the logs, and needs no help to choose
         }
         world.brokers().forEach(this::discardLogsOfOtherTopics);
+        ownContestedBucket();
         recoverIfLogsAreAhead();
         partitions().filter(partition -> !liveReplicas(partition).isEmpty()).forEach(this::recover);
         SimWriter writer = writer().slowly();
@@ -368,6 +388,26 @@ final class DisasterSimulation implements Run {
                     () -> partitions().allMatch(id -> writer.acknowledged(id.partition()) > 0),
                     "each partition accepts writes");
         }
+    }
+
+    /** Only the operator can tell a cluster with old metadata from a clone. */
+    private void ownContestedBucket() {
+        if (hasAlarm(WriterGuard.ALARM)) {
+            new SimCommands(world).ask(admin -> admin.remote().own(true));
+        }
+    }
+
+    /** Old metadata may have a topic that the user has deleted since, with its objects. */
+    private void leadWithoutDeletedObjects() {
+        if (hasAlarm(Resumption.ALARM)
+                && !Objects.equals(lastTopicId, world.store().topicId(TOPIC))) {
+            world.operator().configure(TOPIC, TopicTiering.LEADER_WAITS, "false");
+        }
+    }
+
+    private boolean hasAlarm(String name) {
+        return world.brokers().stream()
+                .anyMatch(node -> node.isRunning() && node.alarms().isRaised(name));
     }
 
     /** A broker that saw nothing wrong leads with an older log, and its followers ask for {@code moldau recover}. */
@@ -430,6 +470,13 @@ final class DisasterSimulation implements Run {
                 giveUpLostLogs(world.broker(liveReplicas(partition).get(0)));
             }
             world.operator().electUncleanly(partition);
+        }
+        if (topic.containsKey(TopicTiering.ENABLE)
+                && !holdsWithin(
+                        PATIENCE_MS,
+                        () -> isInSync.getAsBoolean() && world.replicas().endOffset(partition) != Long.MAX_VALUE)) {
+            ownContestedBucket();
+            leadWithoutDeletedObjects();
         }
         await(isInSync, partition + " has a leader, and its replicas are in sync");
     }

@@ -60,11 +60,7 @@ public final class DiskMistakes {
     private void change(int broker, SimDisk disk, String path, String what, Runnable change) {
         world.timeline().note(disk.name() + "/" + path + " " + what);
         excuse(broker, disk, path);
-        if (world.broker(broker).hasPower()) {
-            world.records().whileRemoving(change);
-        } else {
-            world.records().whileTearing(change); // recovery cannot tell a missing file from a lost write
-        }
+        world.records().whileRemoving(change);
         excuse(broker, disk, path);
     }
 

@@ -6,13 +6,11 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
- * Runs sequences of steps, the shorter ones first. A sequence is continued with each step that applies after it, unless
- * an earlier one has led to the same {@link Situation}.
+ * Runs sequences of steps, the shorter ones first. A sequence is judged, and continued with each step that applies after
+ * it, unless an earlier one has led to the same {@link Situation}. The continuations share a {@link Savepoint}.
  */
 final class Enumeration {
 
@@ -20,99 +18,99 @@ final class Enumeration {
     record Finding(StepSequence sequence, FailedRunException failure) {
         @Override
         public String toString() {
-            return sequence + " " + failure.summary();
+            return failure.summary();
         }
     }
 
-    /** What is left of a run: its world takes too much room. */
-    private record Result(
-            StepSequence sequence,
-            String situation,
-            List<OperatorStep> next,
-            long events,
-            long cpuNs,
-            @Nullable FailedRunException failure) {}
+    /** A sequence to continue, with the hash of its events. Its world takes too much room to keep. */
+    private record Beginning(StepSequence sequence, long hash) {}
+
+    /** Up to this length every sequence runs, whichever situations it passes. */
+    private static final int UNMERGED_STEPS = Integer.getInteger("sim.steps.unmerged", 2);
+
+    /** So many JVMs share the longest sequences; this one's part counts from 1. */
+    private static final int PARTS = Integer.getInteger("sim.parts", 1);
+
+    private static final int PART = Integer.getInteger("sim.part", 1);
 
     private final long seed;
-    private final Predicate<StepSequence> wanted;
+    private final List<OperatorStep> steps;
+    private final int maxSteps;
     private final Set<String> situations = new HashSet<>();
     private final List<Finding> findings = new ArrayList<>();
-    private Consumer<World> preparation = world -> {};
-    private boolean merges = true;
     private long runs;
-    private long events;
-    private long cpuNs;
 
-    /** @param wanted which sequences run; none does whose beginning is not wanted */
-    Enumeration(long seed, Predicate<StepSequence> wanted) {
+    Enumeration(long seed, List<OperatorStep> steps, int maxSteps) {
         this.seed = seed;
-        this.wanted = wanted;
+        this.steps = steps;
+        this.maxSteps = maxSteps;
     }
 
-    /** Passes each world to {@code change} before its first event. */
-    Enumeration preparing(Consumer<World> change) {
-        preparation = change;
-        return this;
-    }
-
-    /** Whether only the first sequence that leads to a situation is continued. */
-    Enumeration merging(boolean only) {
-        merges = only;
-        return this;
-    }
-
-    /** Runs all wanted sequences, and returns the failed ones, the shortest first. */
-    List<Finding> run(List<ClusterShape> shapes) {
-        List<StepSequence> level =
-                shapes.stream().map(shape -> new StepSequence(shape, List.of())).toList();
-        while (!level.isEmpty()) {
-            List<StepSequence> longer = new ArrayList<>();
-            for (Result result : level.parallelStream().map(this::run).toList()) {
-                count(result);
-                // A basic sequence has more continuations than another one.
-                if (situations.add(result.sequence().isBasic() + result.situation()) || !merges) {
-                    result.next().stream()
-                            .map(result.sequence()::then)
-                            .filter(wanted)
-                            .forEach(longer::add);
+    /** Runs the sequences, and returns the failed ones, the shortest first. */
+    List<Finding> run(ClusterShape... shapes) {
+        long startNs = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+        List<Beginning> level = Stream.of(shapes)
+                .map(shape -> new StepSequence(shape, List.of()))
+                .map(sequence -> new Beginning(
+                        sequence, begin(sequence).world().timeline().hash()))
+                .toList();
+        for (int length = 1; length <= maxSteps; length++) {
+            List<Beginning> longer = new ArrayList<>();
+            for (int number = 0; number < level.size(); number++) {
+                if (length < maxSteps || number % PARTS == PART - 1) {
+                    longer.addAll(continuationsOf(level.get(number)));
                 }
             }
-            System.out.printf(
-                    "Enumeration: up to %d steps: %s%n", level.get(0).steps().size(), this);
             level = longer;
+            long cpuNs = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - startNs;
+            System.out.printf(
+                    "Enumeration: %s up to %d steps: %d sequences, %d situations, %d s of CPU, %d findings%n",
+                    List.of(shapes), length, runs, situations.size(), cpuNs / 1_000_000_000, findings.size());
         }
         return findings;
     }
 
-    private Result run(StepSequence sequence) {
-        long startNs = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-        SequenceRun run = new SequenceRun(sequence, seed);
-        preparation.accept(run.world());
-        FailedRunException failure = null;
-        try {
-            run.run();
-        } catch (FailedRunException e) {
-            failure = e;
-        }
-        return new Result(
-                sequence,
-                run.situation(),
-                run.next(),
-                run.world().timeline().steps(),
-                ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - startNs,
-                failure);
+    private SequenceRun begin(StepSequence sequence) {
+        SequenceRun run = SequenceRun.of(sequence, seed);
+        run.begin();
+        return run;
     }
 
-    private void count(Result result) {
-        runs++;
-        events += result.events();
-        cpuNs += result.cpuNs();
-        if (result.failure() != null) {
-            Finding finding = new Finding(result.sequence(), result.failure());
-            if (findings.stream().noneMatch(earlier -> explains(earlier, finding))) {
-                System.out.println("Enumeration: " + finding);
-                findings.add(finding);
+    /** Tries each step after a sequence, and returns the sequences that go on. */
+    private List<Beginning> continuationsOf(Beginning beginning) {
+        SequenceRun run = begin(beginning.sequence());
+        if (run.world().timeline().hash() != beginning.hash()) {
+            throw new IllegalStateException(
+                    beginning.sequence() + " has other events from its start than from a savepoint");
+        }
+        List<Beginning> longer = new ArrayList<>();
+        Savepoint savepoint = new Savepoint(run);
+        for (OperatorStep step : run.next().stream().filter(steps::contains).toList()) {
+            StepSequence sequence = beginning.sequence().then(step);
+            int length = sequence.steps().size();
+            runs++;
+            try {
+                run.append(step);
+                long hash = run.world().timeline().hash();
+                boolean isNew = situations.add(run.situation());
+                if (isNew || length <= UNMERGED_STEPS) {
+                    run.finish();
+                }
+                if (isNew || length < UNMERGED_STEPS) {
+                    longer.add(new Beginning(sequence, hash));
+                }
+            } catch (FailedRunException e) {
+                report(new Finding(sequence, e));
             }
+            savepoint.rollBack();
+        }
+        return longer;
+    }
+
+    private void report(Finding finding) {
+        if (findings.stream().noneMatch(earlier -> explains(earlier, finding))) {
+            System.out.println("Enumeration: " + finding);
+            findings.add(finding);
         }
     }
 
@@ -129,11 +127,5 @@ final class Enumeration {
                         .brokenRule()
                         .map(BrokenRuleError::rule)
                         .equals(later.failure().brokenRule().map(BrokenRuleError::rule));
-    }
-
-    @Override
-    public String toString() {
-        return "%d sequences, %d situations, %d events, %d s of CPU, %d findings"
-                .formatted(runs, situations.size(), events, cpuNs / 1_000_000_000, findings.size());
     }
 }

@@ -1,10 +1,11 @@
 package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.util.List;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -16,45 +17,45 @@ class EnumerationTest {
     private static final long SEED = Long.getLong("sim.seed", 1);
     private static final int BASIC_STEPS = Integer.getInteger("sim.steps", 4);
     private static final int ANY_STEPS = Integer.getInteger("sim.steps.any", 2);
-    private static final int SAMPLES = Integer.getInteger("sim.samples", 1_000);
+    private static final int SAMPLES = Integer.getInteger("sim.samples", 300);
     private static final int SAMPLED_STEPS = 7;
 
     @Test
-    @EnabledIfSystemProperty(named = "sim.steps", matches = ".+")
-    void allSequences() {
-        enumerate(BASIC_STEPS, ANY_STEPS);
+    void eachStep() {
+        requireClean(new Enumeration(SEED, List.of(OperatorStep.values()), 1), ClusterShape.values());
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "sim.samples", matches = ".+")
+    @Tag("chaos")
+    void variants() {
+        requireClean(new Enumeration(SEED, List.of(OperatorStep.values()), ANY_STEPS), ClusterShape.values());
+    }
+
+    @Test
+    @Tag("chaos")
     void longerSequences() throws InterruptedException, ExecutionException {
         ClusterShape[] shapes = ClusterShape.values();
         Seeds.run(
                 "EnumerationTest",
                 SAMPLES,
-                seed -> new SequenceRun(new StepSequence(shapes[(int) (seed % shapes.length)], List.of()), seed)
-                        .drawing(SAMPLED_STEPS));
+                seed -> SequenceRun.drawn(shapes[(int) (seed % shapes.length)], SAMPLED_STEPS, seed));
     }
 
     @Test
     @EnabledIfSystemProperty(named = "sim.sequence", matches = ".+")
     void oneSequence() {
-        for (String name : System.getProperty("sim.sequence").split("\\+", -1)) {
-            SequenceRun run = new SequenceRun(StepSequence.parse(name), SEED);
+        assertThat(System.getProperty("sim.sequence").split("\\+", -1)).allSatisfy(name -> {
+            SequenceRun run = SequenceRun.of(StepSequence.parse(name), SEED);
             run.world().timeline().onNote(System.out::println);
-            run.run();
-        }
+            assertThatCode(run::run).doesNotThrowAnyException();
+        });
     }
 
-    private static void enumerate(int basicSteps, int anySteps) {
-        String only = System.getProperty("sim.shape");
-        Enumeration enumeration = new Enumeration(
-                        SEED, sequence -> sequence.steps().size() <= (sequence.isBasic() ? basicSteps : anySteps))
-                .merging(!Boolean.getBoolean("sim.unmerged"));
-        assertThat(enumeration.run(Stream.of(ClusterShape.values())
-                        .filter(shape ->
-                                only == null || StepSequence.parse(only).shape() == shape)
-                        .toList()))
-                .isEmpty();
+    static Enumeration basic() {
+        return new Enumeration(SEED, OperatorStep.basic(), BASIC_STEPS);
+    }
+
+    private static void requireClean(Enumeration enumeration, ClusterShape... shapes) {
+        assertThat(enumeration.run(shapes)).isEmpty();
     }
 }

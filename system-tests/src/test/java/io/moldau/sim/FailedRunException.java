@@ -13,11 +13,14 @@ public final class FailedRunException extends RuntimeException {
     private final String summary;
 
     public FailedRunException(Class<?> test, long seed, String schedule, Timeline timeline, Throwable cause) {
-        this("-Dtest=" + test.getSimpleName(), seed, schedule, timeline, cause);
+        this("-Dtest=" + test.getSimpleName(), "", seed, schedule, timeline, cause);
     }
 
-    /** @param options those of Maven that repeat the run, besides the seed */
-    FailedRunException(String options, long seed, String schedule, Timeline timeline, Throwable cause) {
+    /**
+     * @param options those of Maven that repeat the run, besides the seed
+     * @param prefix of the {@link #summary}
+     */
+    FailedRunException(String options, String prefix, long seed, String schedule, Timeline timeline, Throwable cause) {
         super(
                 """
                 seed %d failed after %d events: %s
@@ -28,7 +31,7 @@ public final class FailedRunException extends RuntimeException {
                 %s""".formatted(
                         seed, timeline.steps(), cause, options, seed, schedule, String.join("\n", timeline.story())),
                 cause);
-        this.summary = "seed " + seed + ": " + cause.getMessage();
+        this.summary = prefix + "seed " + seed + ": " + cause.getMessage();
     }
 
     /** The rule that the run has broken; empty if it has failed in another way. */

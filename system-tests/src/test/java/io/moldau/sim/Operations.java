@@ -3,10 +3,14 @@ package io.moldau.sim;
 import static io.moldau.sim.SmallCluster.ID;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.moldau.admin.ConfigResource;
 import io.moldau.admin.StoredLog;
 import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.broker.maintenance.recover.RecoveryException;
+import io.moldau.broker.tier.writer.WriterGuard;
+import io.moldau.chaos.history.Value;
+import io.moldau.config.TopicTiering;
 import io.moldau.controller.store.MemoryTree;
 import io.moldau.controller.store.MemoryTree.Backup;
 import io.moldau.sim.OperatorStep.Whom;
@@ -18,8 +22,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -35,37 +41,45 @@ final class Operations {
 
     static final String EPOCHS = "leader-epoch-checkpoint";
 
+    private static final String UNFILLED = ".moldau_unfilled";
     private static final Pattern ANNOUNCED = Pattern.compile("DELETES (\\d+) offsets");
 
     /** The sessions of killed brokers, and those of a backup, end within this time. It costs nothing while all are down. */
     private static final int SESSIONS_MS = 6_100;
 
-    private static final int CLONE_MS = 500;
-    private static final int MOVE_LIMIT_MS = 2_000;
+    private static final int REJOIN_LIMIT_MS = 1_500;
 
     private final SmallCluster cluster;
     private final World world;
     private final SimCommands commands;
     private final BucketMistakes bucket;
     private final Map<Integer, SimDisk.Copy> oldDisks = new TreeMap<>();
-    private final Backup oldStore;
-    private final Map<String, byte[]> oldObjects;
+    private @Nullable Backup oldStore;
+    private Map<String, byte[]> oldObjects = Map.of();
+
+    /** Destroyed records of which health need not speak. */
+    private final Set<Value> writtenOff = new HashSet<>();
 
     /** What has happened that neither the records nor the roles show. */
     private final Set<String> traces = new TreeSet<>();
 
+    /** The brokers with an old disk, or a log without its end, that have neither led nor caught up since. */
+    private final List<SimNode> rewound = new ArrayList<>();
+
     private boolean isBucketDown;
     private @Nullable String preview;
 
-    /** Makes the backups. */
     Operations(SmallCluster cluster) {
         this.cluster = cluster;
         this.world = cluster.world();
         this.commands = new SimCommands(world);
         this.bucket = new BucketMistakes(world);
+    }
+
+    void backUp() {
         world.brokers().forEach(node -> oldDisks.put(node.id(), node.disk().copy("")));
-        this.oldStore = world.storeMistakes().backUp();
-        this.oldObjects = isTiered() ? bucket.backUp() : Map.of();
+        oldStore = world.storeMistakes().backUp();
+        oldObjects = isTiered() ? bucket.backUp() : Map.of();
     }
 
     SmallCluster cluster() {
@@ -81,6 +95,33 @@ final class Operations {
     /** The part of a {@link Situation} that only the operator knows. */
     String traces() {
         return traces + (isBucketDown ? " bucket down" : "") + (bucket.isDisplaced() ? " wrong bucket" : "");
+    }
+
+    /** Whether a fault has destroyed the record, and the operator has accepted that or no trace of it is left. */
+    boolean isWrittenOff(Owed record) {
+        return record.isDestroyed() && writtenOff.contains(record.value());
+    }
+
+    /** Also for a step that replaces a disk or the store, and with it what that knew of the records. */
+    private void writeOff() {
+        world.records().owed().stream().filter(Owed::isDestroyed).forEach(record -> writtenOff.add(record.value()));
+    }
+
+    /** Forgets the mistakes that the brokers have had their chance to act on. */
+    void afterStep() {
+        cluster.leader().ifPresent(leader -> {
+            if (rewound.contains(leader)) {
+                writeOff(); // no other log shows the broker what its own lacks
+            }
+            rewound.removeIf(
+                    node -> node.isRunning() && world.store().inSync(ID).contains(node.id()));
+        });
+        if (isBucketUsual()
+                && !isAnyDown()
+                && !isContested()
+                && cluster.leader().isPresent()) {
+            traces.remove("old release");
+        }
     }
 
     // Processes
@@ -144,7 +185,13 @@ final class Operations {
     }
 
     void removeFile(Whom whom, String path) {
+        if (path.isEmpty()) {
+            writeOff();
+        }
         change(whom, node -> node.disk().remove(path));
+        if (traces.contains("old store")) {
+            writeOff();
+        }
     }
 
     void removeOfLog(String name) {
@@ -152,6 +199,9 @@ final class Operations {
     }
 
     void removeSegment(boolean first) {
+        if (!first) {
+            rewound.add(one());
+        }
         change(Whom.ONE, node -> {
             List<Long> bases = segments(node);
             String stem = ID + "/" + SegmentFiles.name(bases.get(first ? 0 : bases.size() - 1), ".");
@@ -160,7 +210,9 @@ final class Operations {
     }
 
     void restoreDisk(Whom whom) {
+        rewound.addAll(nodes(whom));
         change(whom, node -> Optional.ofNullable(oldDisks.get(node.id())).ifPresent(node.disk()::restore));
+        writeOff();
     }
 
     private void change(Whom whom, Consumer<SimNode> change) {
@@ -171,6 +223,7 @@ final class Operations {
     void runOldRelease() {
         SimNode node = one();
         List<SimNode> stopped = node.isRunning() ? List.of(node) : List.of();
+        boolean wasInSync = world.store().inSync(ID).contains(node.id());
         cluster.stop(stopped);
         List<Long> bases = segments(node);
         String checkpoint =
@@ -178,26 +231,35 @@ final class Operations {
         node.disk().put(OffsetCheckpoint.LOG_START_OFFSETS, checkpoint.getBytes(UTF_8));
         traces.add("old release");
         cluster.start(stopped);
+        if (wasInSync) {
+            cluster.holdsWithin(REJOIN_LIMIT_MS, () -> world.store().inSync(ID).contains(node.id()));
+        }
     }
 
     // The store
 
     void loseStore() {
+        writeOff();
         world.brokers().forEach(SimNode::hold);
         world.storeMistakes().restore(new MemoryTree(new SimClock(world.timeline())).backUp());
         recover();
     }
 
     void restoreStore() {
+        writeOff();
         cluster.whileKilled(world.brokers(), () -> {
-            world.storeMistakes().restore(oldStore);
+            world.storeMistakes().restore(Objects.requireNonNull(oldStore));
             world.runFor(SESSIONS_MS);
         });
         traces.add("old store");
     }
 
     boolean canRecover() {
-        return traces.contains("old store");
+        return traces.contains("old store") || isLogAhead();
+    }
+
+    boolean isLogAhead() {
+        return cluster.hasAlarm("log-ahead-of-store");
     }
 
     void recover() {
@@ -254,6 +316,7 @@ final class Operations {
         if (isBucketDown) {
             isBucketDown = false;
             world.bucket().heal();
+            cluster.expectGrace();
         } else if (bucket.isDisplaced()) {
             cluster.whileKilled(world.brokers(), bucket::putBack);
         }
@@ -278,12 +341,14 @@ final class Operations {
         traces.add("clone");
         cluster.stop(world.brokers());
         SmallCluster clone = new SmallCluster(world.cloneCluster(), cluster.shape(), 2);
+        world.runFor(SESSIONS_MS);
         startAll();
         cluster.settle();
         clone.start(clone.world().brokers());
         clone.settle();
         work.accept(clone);
-        world.runFor(CLONE_MS);
+        cluster.expectGrace();
+        cluster.awaitRest();
         clone.world().brokers().forEach(SimNode::retire);
     }
 
@@ -294,7 +359,8 @@ final class Operations {
     // What health advises
 
     boolean canElect() {
-        return cluster.leader().isEmpty() && candidate().isPresent();
+        int stored = world.store().leader(ID);
+        return (stored < 0 || !world.broker(stored).isRunning()) && candidate().isPresent();
     }
 
     private Optional<SimNode> candidate() {
@@ -306,6 +372,7 @@ final class Operations {
     void electUncleanly() {
         cluster.start(candidate().stream().toList());
         commands.ask(admin -> admin.partitions().elect(List.of(ID), true));
+        writeOff(); // the command says which records it gives up
     }
 
     boolean canReassign() {
@@ -332,7 +399,7 @@ final class Operations {
                 .map(SimNode::id)
                 .toList();
         commands.ask(admin -> admin.partitions().reassign(Map.of(ID, target)));
-        cluster.holdsWithin(MOVE_LIMIT_MS, () -> world.store().replicas(ID).equals(target));
+        cluster.awaitRest();
     }
 
     boolean canAdopt() {
@@ -347,6 +414,50 @@ final class Operations {
         commands.strays().stream()
                 .max(Comparator.comparingLong(StoredLog::endOffset))
                 .ifPresent(commands::adopt);
+    }
+
+    boolean isContested() {
+        return cluster.hasAlarm(WriterGuard.ALARM);
+    }
+
+    void ownBucket(boolean rightly) {
+        commands.ask(admin -> admin.remote().own(traces.contains("clone") != rightly));
+    }
+
+    void leadWithoutBucket() {
+        configure(TopicTiering.LEADER_WAITS, "false");
+    }
+
+    List<SimNode> awaitingVolumes() {
+        return cluster.running().stream()
+                .filter(node ->
+                        node.alarms().isRaised("log-missing") && node.disk().exists(UNFILLED))
+                .toList();
+    }
+
+    void giveUpVolumes() {
+        List<SimNode> nodes = awaitingVolumes();
+        cluster.whileKilled(nodes, () -> nodes.forEach(node -> node.disk().remove(UNFILLED)));
+    }
+
+    boolean isMoving() {
+        return !cluster.running().isEmpty() && world.store().isMoving(ID);
+    }
+
+    void cancelReassignment() {
+        commands.ask(admin -> admin.partitions().cancel(List.of(ID)));
+    }
+
+    boolean isBelowMinimum() {
+        return cluster.leader().isPresent() && world.store().inSync(ID).size() < cluster.shape().minInSync;
+    }
+
+    void lowerMinimum() {
+        configure("min.insync.replicas", "1");
+    }
+
+    private void configure(String key, String value) {
+        commands.ask(admin -> admin.configs().alter(ConfigResource.topic(ID.topic()), Map.of(key, value), Set.of()));
     }
 
     // The user

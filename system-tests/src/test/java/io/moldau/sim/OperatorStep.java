@@ -3,8 +3,11 @@ package io.moldau.sim;
 import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
 import io.moldau.broker.log.checkpoint.TierFile;
 import io.moldau.broker.tier.bucket.RemotePartition;
+import io.moldau.broker.tier.restore.Resumption;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * What an operator does to a {@link SmallCluster}, by mistake or on advice. A step names roles, not brokers. A broker
@@ -40,6 +43,7 @@ enum OperatorStep {
     WRONG_BUCKET(true, Operations::isBucketUsual, Operations::displaceBucket),
     RIGHT_BUCKET(true, on -> on.isTiered() && !on.isBucketUsual(), Operations::mendBucket),
     OLD_BUCKET(true, Operations::isBucketUsual, Operations::restoreBucket),
+    LOSE_BUCKET(true, Operations::isBucketUsual, on -> on.removeObjects("")),
 
     /** A copy of the cluster with the same bucket takes writes beside the original. */
     CLONE_WRITES(true, Operations::canClone, on -> on.runClone(SmallCluster::write)),
@@ -52,6 +56,13 @@ enum OperatorStep {
     CONFIRM(true, Operations::canConfirm, Operations::confirm),
     /** Of the strays, the one that reaches furthest. */
     ADOPT(true, Operations::canAdopt, Operations::adopt),
+    /** With {@code --from-backup}, unless a clone has run. */
+    OWN_BUCKET(true, Operations::isContested, on -> on.ownBucket(true)),
+    LEAD_WITHOUT_BUCKET(true, on -> on.cluster().hasAlarm(Resumption.ALARM), Operations::leadWithoutBucket),
+    /** A broker no longer waits for the volume of a directory that was empty. */
+    GIVE_UP_VOLUME(true, on -> !on.awaitingVolumes().isEmpty(), Operations::giveUpVolumes),
+    CANCEL_REASSIGNMENT(true, Operations::isMoving, Operations::cancelReassignment),
+    LOWER_MINIMUM(true, Operations::isBelowMinimum, Operations::lowerMinimum),
 
     STOP_LEADER(false, on -> on.cluster().leader().isPresent(), Operations::stopLeader),
     KILL_ALL(
@@ -66,9 +77,10 @@ enum OperatorStep {
     REMOVE_EPOCHS(false, on -> on.hasFile(Operations.EPOCHS), on -> on.removeOfLog(Operations.EPOCHS)),
     REMOVE_HIGH_WATERMARKS(
             false, on -> on.hasLog(Whom.ONE), on -> on.removeFile(Whom.ONE, OffsetCheckpoint.HIGH_WATERMARKS)),
-    LOSE_BUCKET(false, Operations::isBucketUsual, on -> on.removeObjects("")),
     LOSE_SEGMENT_OBJECTS(false, Operations::isBucketUsual, on -> on.removeObjects(".log")),
     LOSE_MANIFEST(false, Operations::isBucketUsual, on -> on.removeObjects(RemotePartition.MANIFEST)),
+    /** The operator mistakes a clone for a backup, or a backup for a clone. */
+    OWN_BUCKET_WRONGLY(false, Operations::isContested, on -> on.ownBucket(false)),
     CLONE_DELETES_TOPIC(false, Operations::canClone, on -> on.runClone(Operations::deleteTopic)),
     /** The user orders all but the last two records deleted. */
     DELETE_RECORDS(false, on -> on.cluster().leader().isPresent(), Operations::deleteRecords);
@@ -84,7 +96,7 @@ enum OperatorStep {
     }
 
     /** Whether the longest sequences have it. Each of the others is a variant of a basic step, or an order of the user. */
-    final boolean isBasic;
+    private final boolean isBasic;
 
     @SuppressWarnings("ImmutableEnumChecker") // the lambdas have no state
     private final Predicate<Operations> applies;
@@ -96,6 +108,10 @@ enum OperatorStep {
         this.isBasic = isBasic;
         this.applies = applies;
         this.action = action;
+    }
+
+    static List<OperatorStep> basic() {
+        return Stream.of(values()).filter(step -> step.isBasic).toList();
     }
 
     /** Whether the step can be taken now. Changes nothing. */

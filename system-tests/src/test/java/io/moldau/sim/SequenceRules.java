@@ -3,6 +3,7 @@ package io.moldau.sim;
 import static io.moldau.sim.SmallCluster.ID;
 
 import io.moldau.admin.StoredLog;
+import io.moldau.broker.tier.bucket.Bucket;
 import io.moldau.chaos.history.Value;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.report.health.HealthReport;
@@ -10,6 +11,7 @@ import io.moldau.sim.check.AcknowledgedRecords.Owed;
 import io.moldau.sim.check.Rule;
 import io.moldau.sim.client.SimDirectClient;
 import io.moldau.sim.client.SimDirectClient.Fetched;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +24,13 @@ final class SequenceRules {
     /** A broker looks for strays every five seconds, and reports a log in place at the second look. */
     private static final int ALARM_LIMIT_MS = 11_000;
 
-    private static final int MAX_ATTEMPTS = 3;
-    private static final int RETRY_MS = 200;
+    private static final int READ_LIMIT_MS = 1_500;
+    private static final int FETCH_WAIT_MS = 50;
+
+    /** An old disk yields to a bucket that answers, and an empty one waits for the bucket. */
+    private static final List<Set<OperatorStep>> BUCKET_WINS_AFTER = List.of(
+            withLostDisks(OperatorStep.OLD_LEADER_DISK, OperatorStep.OLD_FOLLOWER_DISK, OperatorStep.OLD_ALL_DISKS),
+            withLostDisks(OperatorStep.BUCKET_DOWN, OperatorStep.WRONG_BUCKET, OperatorStep.RIGHT_BUCKET));
 
     private final Operations operations;
     private final SmallCluster cluster;
@@ -41,11 +48,28 @@ final class SequenceRules {
         this.world = cluster.world();
     }
 
+    private static Set<OperatorStep> withLostDisks(OperatorStep... others) {
+        Set<OperatorStep> steps = EnumSet.of(
+                OperatorStep.KILL_LEADER,
+                OperatorStep.KILL_FOLLOWER,
+                OperatorStep.START_ALL,
+                OperatorStep.EMPTY_LEADER_DISK,
+                OperatorStep.EMPTY_FOLLOWER_DISK,
+                OperatorStep.EMPTY_ALL_DISKS,
+                OperatorStep.REASSIGN);
+        steps.addAll(List.of(others));
+        return steps;
+    }
+
     void afterStep() {
         requireStored(world.records().owed());
     }
 
-    void requireAll() {
+    /**
+     * @param taken the steps of the sequence, and the advice after it
+     * @param asksHealth otherwise an alarm or a listed stray stands for the report of health, which takes seconds
+     */
+    void requireAll(Set<OperatorStep> taken, boolean asksHealth) {
         read();
         requireOwnRecords();
         List<Owed> owed = world.records().owed();
@@ -53,10 +77,28 @@ final class SequenceRules {
         List<Owed> hidden = owed.stream()
                 .filter(record -> !record.value().equals(served.get(record.offset())))
                 .toList();
-        requireListed(hidden.stream()
+        List<Owed> skipped = hidden.stream()
                 .filter(record -> !record.isDestroyed() && !isOffline && !blocked.contains(record.offset()))
-                .toList());
-        requireReported(hidden.stream().filter(record -> !record.isDestroyed()).toList());
+                .toList();
+        if (BUCKET_WINS_AFTER.stream().anyMatch(steps -> steps.containsAll(taken))) {
+            requireNoneInBucket(skipped);
+        }
+        // A follower keeps what lies below an unordered start of its leader in place, and raises an alarm.
+        List<Owed> setAside = skipped.stream()
+                .filter(record -> !isBelowStartOnFollower(record))
+                .toList();
+        requireListed(setAside);
+        if (asksHealth || (setAside.isEmpty() && !isAlarmed())) {
+            requireReported(hidden.stream()
+                    .filter(record -> !operations.isWrittenOff(record))
+                    .toList());
+        }
+    }
+
+    private boolean isBelowStartOnFollower(Owed record) {
+        return record.offset() < world.replicas().startOffset(ID)
+                && cluster.followers().stream()
+                        .anyMatch(node -> record.places().contains(node.disk().name() + "/" + ID));
     }
 
     private void requireStored(List<Owed> owed) {
@@ -87,17 +129,17 @@ final class SequenceRules {
 
     /** Returns the next offset. */
     private long read(SimDirectClient client, long offset) {
-        for (int left = blocked.isEmpty() ? MAX_ATTEMPTS : 1; left > 0; left--) {
-            Fetched answer = client.fetch(offset, true).orElse(null);
+        long untilMs = world.timeline().nowMs() + READ_LIMIT_MS;
+        do {
+            Fetched answer = client.fetch(offset, FETCH_WAIT_MS).orElse(null);
             if (answer != null && !answer.records().isEmpty()) {
                 served.putAll(answer.records());
                 return Math.max(offset, answer.records().lastKey()) + 1;
             } else if (answer != null && answer.error() == ErrorCode.OFFSET_OUT_OF_RANGE) {
                 return offset + 1;
-            } else if (left > 1) {
-                world.runFor(RETRY_MS);
             }
-        }
+            world.runFor(FETCH_WAIT_MS);
+        } while (blocked.isEmpty() && !isAlarmed() && world.timeline().nowMs() < untilMs);
         blocked.add(offset);
         return offset + 1;
     }
@@ -110,6 +152,15 @@ final class SequenceRules {
                 throw Rule.ONLY_OWN_RECORDS.broken(ID, value + " at offset " + offset);
             }
         });
+    }
+
+    private static void requireNoneInBucket(List<Owed> hidden) {
+        List<Owed> uploaded = hidden.stream()
+                .filter(record -> record.places().stream().anyMatch(place -> place.startsWith(Bucket.TOPICS)))
+                .toList();
+        if (!uploaded.isEmpty()) {
+            throw Rule.BUCKET_WINS.broken(ID, describe(uploaded));
+        }
     }
 
     private void requireListed(List<Owed> hidden) {
@@ -143,15 +194,19 @@ final class SequenceRules {
         if (hidden.isEmpty()) {
             return;
         }
-        cluster.holdsWithin(
-                ALARM_LIMIT_MS,
-                () -> isOffline
-                        || cluster.isUnconfirmed()
-                        || cluster.running().stream()
-                                .anyMatch(node -> !node.alarms().raised().isEmpty()));
-        if (new SimCommands(world).health().verdict() == HealthReport.Verdict.HEALTHY) {
+        cluster.holdsWithin(ALARM_LIMIT_MS, this::isAlarmed);
+        HealthReport health = new SimCommands(world).health();
+        Advice.requireSteps(health);
+        if (health.verdict() == HealthReport.Verdict.HEALTHY) {
             throw Rule.LOSS_IS_REPORTED.broken(ID, describe(hidden));
         }
+    }
+
+    private boolean isAlarmed() {
+        return isOffline
+                || cluster.isUnconfirmed()
+                || cluster.running().stream()
+                        .anyMatch(node -> !node.alarms().raised().isEmpty());
     }
 
     private static String describe(List<Owed> records) {

@@ -1,36 +1,67 @@
 package io.moldau.sim;
 
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
  * One {@link StepSequence} on one seed, with writes after each step. Then the operator starts all brokers with the right
- * bucket, elects a leader if there is none, and {@link SequenceRules} judges the result.
+ * bucket and follows the advice of health until the partition is served, and {@link SequenceRules} judges the result.
  */
 final class SequenceRun implements Run {
 
-    /** Longer than retention and the deletion of files take. */
-    private static final int AFTERMATH_MS = 500;
+    /** The operator runs {@code cluster health} after so many steps at most, and after drawn ones. */
+    private static final int ADVISED_STEPS = 2;
+
+    /** In the order of their harm. */
+    private static final List<OperatorStep> WAYS_TO_A_LEADER = List.of(
+            OperatorStep.RECOVER,
+            OperatorStep.GIVE_UP_VOLUME,
+            OperatorStep.ELECT_UNCLEAN,
+            OperatorStep.LEAD_WITHOUT_BUCKET);
+
+    /** The fakes stall where they draw 0 of many numbers. Without stalls the steps alone decide the situation. */
+    private record WithoutStalls(RandomGenerator chance) implements RandomGenerator {
+        private static final int MANY = 20;
+
+        @Override
+        public long nextLong() {
+            return chance.nextLong();
+        }
+
+        @Override
+        public int nextInt(int bound) {
+            return chance.nextInt(bound < MANY ? 0 : 1, bound);
+        }
+    }
 
     private final World world;
     private final SmallCluster cluster;
+    private final Set<OperatorStep> taken = EnumSet.noneOf(OperatorStep.class);
     private StepSequence sequence;
-    private int toDraw;
-    private List<OperatorStep> next = List.of();
-    private String situation = "";
+    private final int toDraw;
+    private final Operations operations;
+    private final SequenceRules rules;
 
-    SequenceRun(StepSequence sequence, long seed) {
-        this.world = new World(seed);
+    private SequenceRun(World world, StepSequence sequence, int toDraw) {
+        this.world = world;
         this.cluster = new SmallCluster(world, sequence.shape(), 1);
         this.sequence = sequence;
+        this.toDraw = toDraw;
+        this.operations = new Operations(cluster);
+        this.rules = new SequenceRules(operations);
     }
 
-    /** Adds so many steps to the sequence, each drawn from those that apply. */
-    SequenceRun drawing(int steps) {
-        toDraw = steps;
-        return this;
+    static SequenceRun of(StepSequence sequence, long seed) {
+        return new SequenceRun(new World(seed, new WithoutStalls(new SplittableRandom(seed))), sequence, 0);
+    }
+
+    /** Draws each of so many steps from those that apply. Threads, disks and the network stall at times. */
+    static SequenceRun drawn(ClusterShape shape, int steps, long seed) {
+        return new SequenceRun(new World(seed), new StepSequence(shape, List.of()), steps);
     }
 
     @Override
@@ -43,33 +74,67 @@ final class SequenceRun implements Run {
         return false;
     }
 
-    StepSequence sequence() {
-        return sequence;
-    }
-
-    /** The steps that apply after the last one; none if the run has failed before. */
+    /** The steps that apply now. */
     List<OperatorStep> next() {
-        return next;
+        return Stream.of(OperatorStep.values())
+                .filter(step -> step.appliesTo(operations))
+                .toList();
     }
 
-    /** The {@link Situation} after the last step. */
+    /** The present {@link Situation}. */
     String situation() {
-        return situation;
+        return Situation.of(operations);
     }
 
     @Override
     public void run() {
-        try {
+        begin();
+        // Not the world's generator, so that a change of the brokers' timing leaves a seed its steps.
+        RandomGenerator chance = new SplittableRandom(~world.seed());
+        for (int left = toDraw; left > 0; left--) {
+            List<OperatorStep> steps = next();
+            append(steps.get(chance.nextInt(steps.size())));
+        }
+        finish();
+    }
+
+    /** Founds the cluster, and takes the steps of the sequence. */
+    void begin() {
+        orFail(() -> {
             cluster.found();
-            Operations operations = new Operations(cluster);
-            SequenceRules rules = new SequenceRules(operations);
+            operations.backUp();
             cluster.write();
-            takeSteps(operations, rules);
-            end(operations);
-            rules.requireAll();
+            sequence.steps().forEach(this::take);
+        });
+    }
+
+    void append(OperatorStep step) {
+        sequence = sequence.then(step);
+        orFail(() -> take(step));
+    }
+
+    /** Brings the cluster back, and checks all rules. */
+    void finish() {
+        orFail(() -> {
+            boolean asksHealth = toDraw > 0 || sequence.steps().size() <= ADVISED_STEPS;
+            if (asksHealth && !cluster.running().isEmpty()) {
+                Advice.requireSteps(new SimCommands(world).health());
+            }
+            bringBack();
+            operations.afterStep();
+            rules.requireAll(taken, asksHealth);
+        });
+    }
+
+    private void orFail(Runnable part) {
+        try {
+            part.run();
         } catch (RuntimeException | AssertionError e) {
             throw new FailedRunException(
-                    "-Dtest=EnumerationTest#oneSequence -Dsim.sequence=" + sequence,
+                    toDraw > 0
+                            ? "-Pchaos -Dtest=EnumerationTest#longerSequences"
+                            : "-Dtest=EnumerationTest#oneSequence -Dsim.sequence=" + sequence,
+                    sequence + " ",
                     world.seed(),
                     sequence.toString(),
                     world.timeline(),
@@ -77,48 +142,43 @@ final class SequenceRun implements Run {
         }
     }
 
-    private void takeSteps(Operations operations, SequenceRules rules) {
-        for (OperatorStep step : sequence.steps()) {
-            if (!step.appliesTo(operations)) {
-                throw new IllegalArgumentException(step + " does not apply to " + Situation.of(operations));
-            }
-            take(step, operations, rules);
+    private void take(OperatorStep step) {
+        if (!step.appliesTo(operations)) {
+            throw new IllegalArgumentException(step + " does not apply to " + situation());
         }
-        // Another generator than the world's, so that the name of the sequence repeats the run.
-        RandomGenerator chance = new SplittableRandom(~world.seed());
-        for (int left = toDraw; left > 0; left--) {
-            List<OperatorStep> steps = applicable(operations);
-            OperatorStep step = steps.get(chance.nextInt(steps.size()));
-            sequence = sequence.then(step);
-            take(step, operations, rules);
-        }
-        situation = Situation.of(operations);
-        next = applicable(operations);
-    }
-
-    private static List<OperatorStep> applicable(Operations operations) {
-        return Stream.of(OperatorStep.values())
-                .filter(step -> step.appliesTo(operations))
-                .toList();
-    }
-
-    private void take(OperatorStep step, Operations operations, SequenceRules rules) {
         world.timeline().note("STEP " + step);
+        taken.add(step);
         step.take(operations);
         cluster.settle();
         cluster.write();
+        operations.afterStep();
         rules.afterStep();
     }
 
-    private void end(Operations operations) {
+    private void bringBack() {
         world.timeline().note("END");
         operations.mendBucket();
         operations.startAll();
         cluster.settle();
-        if (operations.canElect()) {
-            operations.electUncleanly();
-            cluster.settle();
+        cluster.awaitRest();
+        if (operations.isLogAhead()) {
+            follow(OperatorStep.RECOVER);
         }
-        world.runFor(AFTERMATH_MS);
+        follow(OperatorStep.OWN_BUCKET);
+        for (OperatorStep step : WAYS_TO_A_LEADER) {
+            if (cluster.leader().isEmpty()) {
+                follow(step);
+            }
+        }
+    }
+
+    private void follow(OperatorStep advice) {
+        if (advice.appliesTo(operations)) {
+            world.timeline().note("ADVICE " + advice);
+            taken.add(advice);
+            advice.take(operations);
+            cluster.settle();
+            cluster.awaitRest();
+        }
     }
 }

@@ -186,10 +186,6 @@ public final class SimNode {
         hold();
     }
 
-    boolean hasPower() {
-        return powered;
-    }
-
     boolean isRetired() {
         return retired;
     }
@@ -378,7 +374,7 @@ public final class SimNode {
         forgetProcess();
         world.network().machineCrashed(host());
         world.records()
-                .whileTearing(() -> disks.forEach(
+                .whileRemoving(() -> disks.forEach(
                         disk -> disk.machineCrashed(world.timeline().chance())));
     }
 
@@ -436,7 +432,7 @@ public final class SimNode {
             note("loses what a failed sync has not written");
             world.lostWrites().onLoss(id);
             world.records()
-                    .whileTearing(() -> disks.forEach(
+                    .whileRemoving(() -> disks.forEach(
                             disk -> disk.loseUnforced(world.timeline().chance())));
         }
     }

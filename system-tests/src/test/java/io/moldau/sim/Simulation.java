@@ -95,8 +95,8 @@ final class Simulation implements Run {
     }
 
     /** A run in which people make mistakes as well, with the first {@code maxFaults} faults. */
-    static Simulation withMistakes(long seed, int maxFaults) {
-        Simulation simulation = new Simulation(seed);
+    static Simulation withMistakes(long seed, boolean hasBucket, int maxFaults) {
+        Simulation simulation = hasBucket ? tiered(seed, Integer.MAX_VALUE) : new Simulation(seed);
         simulation.schedule = simulation
                 .schedule
                 // The invariants excuse a mistake by the logs that its disk has at that moment.

@@ -9,13 +9,18 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
  * Describes a {@link SmallCluster} without the ids of its brokers and without the numbers of its records and epochs.
- * Sequences that lead to one situation, as steps that commute do, have the same continuations.
+ * Sequences that lead to one situation, as steps that commute do, are taken to have the same continuations.
  */
 final class Situation {
+
+    /** These follow, after a while, from what the description has anyway. */
+    private static final Set<String> LATE_ALARMS =
+            Set.of("stray-logs", "bucket-failing", "bucket-lacks-records", "bucket-descriptions");
 
     private Situation() {}
 
@@ -28,17 +33,17 @@ final class Situation {
         nodes.forEach(node -> parts.add(roleOf(cluster, node)));
         parts.add(new TreeSet<>(world.store().settings(ID.topic()).keySet()).toString());
         parts.add(operations.traces());
+        Set<String> copies = new TreeSet<>();
         long next = 0;
         for (Owed record : world.records().owed()) {
-            if (record.offset() < next) {
-                parts.add("offsets again");
-            }
-            next = record.offset() + 1;
-            String copies = copiesOf(record, nodes);
-            if (!copies.equals(parts.get(parts.size() - 1))) {
-                parts.add(copies);
+            if (!record.isDestroyed()) {
+                copies.add(copiesOf(record, nodes) + (record.offset() < next ? " at a used offset" : ""));
+                next = Math.max(next, record.offset() + 1);
+            } else if (!operations.isWrittenOff(record)) {
+                copies.add("destroyed");
             }
         }
+        parts.addAll(copies);
         return cluster.shape() + " " + parts;
     }
 
@@ -51,11 +56,10 @@ final class Situation {
                 + (node.isRunning() ? lastingAlarms(node) : " down");
     }
 
-    /** The alarm of strays comes seconds after them, and the copies show them. */
     private static List<String> lastingAlarms(SimNode node) {
         return node.alarms().raised().stream()
                 .map(Alarm::name)
-                .filter(name -> !name.equals("stray-logs") && !name.equals("bucket-failing"))
+                .filter(name -> !LATE_ALARMS.contains(name))
                 .toList();
     }
 

@@ -30,8 +30,13 @@ final class SmallCluster {
     private static final int START_LIMIT_MS = 4_000;
     private static final int SYNC_LIMIT_MS = 1_500;
 
-    /** Two passes of uploads, and one of retention. */
-    private static final int TIERING_MS = 300;
+    /** Longer than two passes of uploads, one of retention, and the pause of a replica fetcher. */
+    private static final int REST_MS = 240;
+
+    /** After its start a broker changes nothing in the bucket for less than this time. */
+    private static final int GRACE_MS = 600;
+
+    private static final int REST_LIMIT_MS = 3_000;
 
     private final World world;
     private final ClusterShape shape;
@@ -41,12 +46,19 @@ final class SmallCluster {
     private final Map<Value, Long> sent = new HashMap<>();
 
     private int lastLeader = 1;
+    private long zxid;
+
+    /** When the cluster is at rest, unless the store or the bucket changes before. */
+    private long restMs;
 
     /** @param writer tells this cluster's records from those of a clone */
     SmallCluster(World world, ClusterShape shape, int writer) {
         this.world = world;
         this.shape = shape;
         this.writer = writer;
+        if (shape.isTiered()) {
+            world.bucket().onChange(key -> expectWork(REST_MS));
+        }
     }
 
     /** Starts the brokers, and creates the topic with its old records. */
@@ -114,8 +126,10 @@ final class SmallCluster {
 
     /** Starts these brokers, unless they run, and waits for them. */
     void start(List<SimNode> nodes) {
-        nodes.forEach(SimNode::ensureRunning);
-        awaitBrokers();
+        if (!nodes.stream().allMatch(SimNode::isRunning)) {
+            nodes.forEach(SimNode::ensureRunning);
+            awaitBrokers();
+        }
     }
 
     /** Shuts these brokers down, one after the other. */
@@ -143,14 +157,43 @@ final class SmallCluster {
                         .allMatch(node -> node.broker() != null
                                 && node.broker().image().isComplete()
                                 && world.store().isRegistered(node.id())));
+        expectGrace();
+    }
+
+    /** The brokers may show no sign of work until they have the permit to change the bucket. */
+    void expectGrace() {
+        expectWork(shape.isTiered() ? GRACE_MS : REST_MS);
+    }
+
+    private void expectWork(int withinMs) {
+        restMs = Math.max(restMs, world.timeline().nowMs() + withinMs);
+    }
+
+    private boolean isAtRest() {
+        if (zxid != world.zooKeeper().tree().zxid()) {
+            zxid = world.zooKeeper().tree().zxid();
+            expectWork(REST_MS);
+        }
+        return world.timeline().nowMs() >= restMs;
+    }
+
+    /** Gives the brokers the time to upload and delete all that they want to. */
+    void awaitRest() {
+        holdsWithin(REST_LIMIT_MS, this::isAtRest);
     }
 
     /** Gives the cluster time to elect a leader, and the replicas that run to be its ISR. It may do neither. */
     void settle() {
         if (replicas().stream().anyMatch(SimNode::isRunning)) {
-            holdsWithin(SYNC_LIMIT_MS, this::isSettled);
+            expectWork(REST_MS);
+            holdsWithin(SYNC_LIMIT_MS, () -> isSettled() || (isAtRest() && !isDeadBrokerRegistered()));
         }
         leader().ifPresent(node -> lastLeader = node.id());
+    }
+
+    private boolean isDeadBrokerRegistered() {
+        return world.brokers().stream()
+                .anyMatch(node -> !node.isRunning() && world.store().isRegistered(node.id()));
     }
 
     private boolean isSettled() {
@@ -180,7 +223,8 @@ final class SmallCluster {
                     }
                 }
             }
-            world.runFor(shape.isTiered() ? TIERING_MS : LOOK_EVERY_MS);
+            expectWork(REST_MS);
+            awaitRest();
         });
     }
 

@@ -27,11 +27,6 @@ record StepSequence(ClusterShape shape, List<OperatorStep> steps) {
         return new StepSequence(shape, longer);
     }
 
-    /** Whether the cluster and all steps are basic ones. */
-    boolean isBasic() {
-        return shape.isBasic() && steps.stream().allMatch(step -> step.isBasic);
-    }
-
     @Override
     public String toString() {
         return (shape + ":" + steps.stream().map(OperatorStep::name).collect(Collectors.joining(",")))

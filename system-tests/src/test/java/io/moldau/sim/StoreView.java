@@ -129,6 +129,10 @@ final class StoreView {
         return assignment(id).map(Assignment::replicas).orElse(List.of());
     }
 
+    boolean isMoving(TopicPartition id) {
+        return assignment(id).filter(assignment -> !assignment.isSettled()).isPresent();
+    }
+
     private Optional<Assignment> assignment(TopicPartition id) {
         return tree.read(StorePaths.topic(id.topic()), null)
                 .map(node ->

@@ -80,7 +80,7 @@ final class TierRules {
 
     private void review() {
         boolean look = !changed.isEmpty() || world.timeline().nowMs() >= nextLookMs;
-        if (zxid != world.zooKeeper().tree().zxid()) {
+        if (zxid != world.zooKeeper().tree().zxid() && !world.storeMistakes().isDisplaced()) {
             zxid = world.zooKeeper().tree().zxid();
             readMetadata();
             look = true;
@@ -111,7 +111,7 @@ final class TierRules {
         Map<String, Watched> now = new TreeMap<>();
         for (TopicPartition id : world.store().inSync().keySet()) {
             String topic = id.topic();
-            Uuid topicId = topic.startsWith("__") ? null : world.store().topicId(topic);
+            Uuid topicId = topic.startsWith("__") ? null : idOf(id);
             if (topicId != null
                     && !world.store().isDeleting(topic)
                     && !world.invariants().isDeleted(topic)) {
@@ -121,6 +121,18 @@ final class TierRules {
             }
         }
         partitions = now;
+    }
+
+    /** A topic keeps its id while its node lacks one, as after a write by an old tool. */
+    private @Nullable Uuid idOf(TopicPartition id) {
+        Uuid stored = world.store().topicId(id.topic());
+        return stored != null || !world.store().hasTopic(id.topic())
+                ? stored
+                : partitions.values().stream()
+                        .filter(each -> each.id.equals(id))
+                        .map(each -> each.topicId)
+                        .findAny()
+                        .orElse(null);
     }
 
     private RetentionLimits limitsOf(String topic) {

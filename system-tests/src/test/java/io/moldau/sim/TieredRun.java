@@ -1,5 +1,6 @@
 package io.moldau.sim;
 
+import io.moldau.config.TopicConfig;
 import io.moldau.config.TopicTiering;
 import io.moldau.sim.bucket.BucketFault;
 import io.moldau.sim.check.Rule;
@@ -86,6 +87,9 @@ final class TieredRun {
 
     /** The last checks, after the writers have ended. */
     void awaitEnd() {
+        if (world.store().settings(Simulation.TOPIC).containsKey(TopicConfig.UNCONFIRMED)) {
+            new SimCommands(world).confirm(); // uploads wait for that
+        }
         seeker.settle();
         int goal = seeker.found() + 3;
         world.runUntil(() -> seeker.found() >= goal, LIMIT_MS, "look-ups by time succeed");

@@ -44,6 +44,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +98,11 @@ public final class World {
     private BiFunction<String, Integer, String> bootIds = (machine, boots) -> "boot-" + machine + "-" + boots;
 
     public World(long seed) {
-        this(seed, new Timeline(new SplittableRandom(seed)));
+        this(seed, new SplittableRandom(seed));
+    }
+
+    World(long seed, RandomGenerator chance) {
+        this(seed, new Timeline(chance));
         timeline.afterEachEvent(this::check);
     }
 

@@ -97,22 +97,14 @@ public final class AcknowledgedRecords {
         owed.keySet().removeIf(id -> id.partition().topic().equals(topic));
     }
 
-    /** Runs a fault that removes or replaces files, and releases the records whose last copy it removes. */
+    /** Runs a fault that removes, replaces or tears files, and releases the records whose last copy it removes. */
     public void whileRemoving(Runnable fault) {
-        excuse(fault, Stored.Log::values);
-    }
-
-    /** The same for a fault that tears writes: recovery ends a log at its first gap, and need not keep the rest. */
-    public void whileTearing(Runnable fault) {
-        excuse(fault, log -> log.values().subList(0, log.unbroken()));
-    }
-
-    private void excuse(Runnable fault, Function<Stored.Log, List<Value>> surviving) {
         Set<Stored.Id> before = found(log -> true, Stored.Log::values);
         requireAmong(before);
         fault.run();
-        before.removeAll(found(log -> true, surviving));
         destroyed.addAll(before);
+        // A backup may also bring a record back, which is then owed again.
+        destroyed.removeAll(found(log -> true, Stored.Log::values));
     }
 
     /** How many records the rule protects. */

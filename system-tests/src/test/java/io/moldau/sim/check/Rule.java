@@ -27,6 +27,7 @@ public enum Rule {
     ACKNOWLEDGED_ON_DISK("an acknowledged record that no user has ordered deleted is on no disk, nor in the bucket"),
     SURVIVORS_SERVED("an acknowledged record is on a replica's disk, but the leader does not have it"),
     SERVED_OR_LISTED("an acknowledged record still exists, but no consumer gets it and no listed stray has it"),
+    BUCKET_WINS("a shorter log hides the records of the bucket, although no operator has chosen that log"),
     ONLY_OWN_RECORDS("a consumer has got a record that this cluster's producers did not write at that offset"),
     PREVIEW_IS_TRUE("a command has deleted more records than it announced"),
     LOSS_IS_REPORTED("health says healthy although consumers no longer get an acknowledged record"),

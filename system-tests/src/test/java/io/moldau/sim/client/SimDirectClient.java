@@ -105,13 +105,18 @@ public final class SimDirectClient implements AutoCloseable {
 
     /** Fetches as a consumer; empty without an answer. Waits for records only if {@code waits}. */
     public Optional<Fetched> fetch(long offset, boolean waits) {
+        return fetch(offset, waits ? WAIT_MS : 0);
+    }
+
+    /** The same with a wait of less than a second. */
+    public Optional<Fetched> fetch(long offset, int waitMs) {
         FetchPartition wanted = FetchPartition.builder()
                 .partition(partition.partition())
                 .fetchOffset(offset)
                 .partitionMaxBytes(MAX_BYTES)
                 .build();
         FetchRequest request = FetchRequest.builder()
-                .maxWaitMs(waits ? WAIT_MS : 0)
+                .maxWaitMs(waitMs)
                 .minBytes(1)
                 .topics(List.of(FetchTopic.builder()
                         .topic(partition.topic())
