@@ -215,7 +215,8 @@ class TierCloneStoriesTest {
         World clone = copy();
         original.bucket().inject(BucketFault.FAILING);
         original.broker(1).ensureRunning();
-        write(original, 30);
+        // More than the copy: a leader that has not waited for the bucket steps back if that reaches further.
+        write(original, 100);
         original.broker(1).pause();
         original.bucket().heal();
         clone.broker(1).ensureRunning();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.admin.StoredLog;
 import io.moldau.broker.maintenance.stray.StrayAlarm;
 import io.moldau.broker.tier.bucket.Bucket;
+import io.moldau.broker.tier.watch.TierAlarms;
 import io.moldau.sim.bucket.BucketFault;
 import io.moldau.sim.check.BucketLog;
 import io.moldau.sim.client.SimReader;
@@ -13,6 +14,7 @@ import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -159,5 +161,16 @@ class TierStrayStoriesTest {
         world.runUntil(() -> world.store().inSync(remote().partition()).size() == 2, LIMIT_MS, "the follower");
         assertThat(lost).isNotEmpty().allMatch(world.bucket()::has);
         assertThat(commands.strays()).isEmpty();
+    }
+
+    @Test
+    void anAuditRaisesTheAlarmOfAnIdlePartitionBeforeTheNextLook() {
+        begin(1);
+        world.bucket().keys(Bucket.TOPICS).forEach(world.bucket()::remove);
+
+        commands.ask(admin -> admin.audits().start(1, Set.of(), false));
+        world.runFor(300);
+
+        assertThat(world.broker(1).alarms().isRaised(TierAlarms.LOST)).isTrue();
     }
 }

@@ -24,12 +24,18 @@ public final class TierShard implements RoleObserver {
     private final Function<TieredReplica, List<Duty>> duties;
     private final Map<Partition, TieredReplica> replicas = new LinkedHashMap<>();
     private boolean scheduled;
+    private volatile Runnable onLoss = () -> {};
 
     /** Takes the function that creates a replica's duties. */
     public TierShard(TierPorts ports, Loop loop, Function<TieredReplica, List<Duty>> duties) {
         this.ports = ports;
         this.bucket = new Bucket(ports.store(), loop);
         this.duties = duties;
+    }
+
+    /** Sets the listener that runs on the loop when a replica finds that the bucket lacks records. Any thread. */
+    public void onLoss(Runnable listener) {
+        onLoss = listener;
     }
 
     public Loop loop() {
@@ -77,6 +83,7 @@ public final class TierShard implements RoleObserver {
             replica = new TieredReplica(partition, bucket.partition(partition.id(), topicId), ports);
             replica.onRetired(() -> replicas.remove(partition));
             replica.assign(duties.apply(replica));
+            replica.onLoss(() -> onLoss.run());
             replicas.put(partition, replica);
             schedule();
         }

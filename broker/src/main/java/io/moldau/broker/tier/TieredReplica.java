@@ -60,6 +60,7 @@ public final class TieredReplica implements RemoteLog {
     private Runnable onRetired = () -> {};
     private @Nullable RemoteCopy copy;
     private final Queue<Runnable> submitted = new ArrayDeque<>(0);
+    private Runnable onLoss = () -> {};
     private int next;
     private boolean busy;
     private boolean ended;
@@ -279,11 +280,18 @@ public final class TieredReplica implements RemoteLog {
                         ports.clock().monotonicMs() + delayMs,
                         cause instanceof LostRecordsException));
         loop().schedule(delayMs, this::work);
+        if (cause instanceof LostRecordsException && (last == null || !last.isLoss())) {
+            onLoss.run();
+        }
     }
 
     void onChange() {
         duties.forEach(Duty::onChange);
         loop().execute(this::work);
+    }
+
+    void onLoss(Runnable listener) {
+        onLoss = listener;
     }
 
     void onRetired(Runnable listener) {

@@ -16,6 +16,7 @@ public final class TierWatch {
     private final Supplier<RemoteConfig> config;
     private final TierAlarms alarms;
     private volatile List<TierStatus> latest = List.of();
+    private boolean hurried;
 
     /** Begins the looks. */
     public TierWatch(List<TierShard> shards, Loop loop, Supplier<RemoteConfig> config, TierAlarms alarms) {
@@ -23,6 +24,7 @@ public final class TierWatch {
         this.loop = loop;
         this.config = config;
         this.alarms = alarms;
+        shards.forEach(shard -> shard.onLoss(() -> loop.execute(this::onLoss)));
         loop.schedule(INTERVAL_MS, this::look);
     }
 
@@ -32,7 +34,20 @@ public final class TierWatch {
     }
 
     private void look() {
+        hurried = false;
         loop.schedule(INTERVAL_MS, this::look);
+        update();
+    }
+
+    /** A command that follows an audit must see the alarm. The next look adds further losses. */
+    private void onLoss() {
+        if (!hurried) {
+            hurried = true;
+            update();
+        }
+    }
+
+    private void update() {
         var unused = TierStatus.ofAll(shards, loop).thenAccept(replicas -> {
             latest = replicas;
             alarms.update(replicas, config.get().settings().getLong(DELAY));
