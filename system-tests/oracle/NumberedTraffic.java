@@ -33,6 +33,7 @@ public final class NumberedTraffic {
     private static void write(String bootstrap, String name, Path stop, int partitions, List<String> topics) {
         Map<String, Object> settings = common(bootstrap);
         settings.put("acks", "all");
+        settings.put("batch.size", "512"); // what piles up during a failover must fit into a segment
         settings.put("retries", 1_000);
         settings.put("enable.idempotence", false); // the formats 0 and 1 have no producer ids
         settings.put("compression.type", "gzip");

@@ -36,9 +36,9 @@ class MetricsReporterIT {
     private static final String REPORTER = RecordingReporter.class.getName();
     private static final Duration PATIENCE = Duration.ofMillis(Limits.HANG_MS);
 
-    /** Kafka has these only with KRaft, or only while the new protocol of groups is on. */
+    /** Kafka has these only with KRaft, or only while the consumer protocol or share groups are on. */
     private static final Predicate<String> NOT_WITH_ZOOKEEPER =
-            line -> line.matches("\\S+ (consumer-)?group-(count|rebalance).*");
+            line -> line.matches("\\S+ (consumer-|share-)?group-(count|rebalance).*");
 
     private record Seen(List<String> calls, List<String> answers, List<String> metrics) {}
 

@@ -216,6 +216,8 @@ class ScriptsIT {
                     .filter(line -> replaced.isEmpty()
                             || line.startsWith("cat ")
                             || replaced.contains(Step.of(line).tool()))
+                    .map(line -> line.replace("# differs with " + version + ":", "# differs:")
+                            .replaceFirst(" # differs with .*", ""))
                     .map(ScriptsIT::withServer)
                     .map(line -> line.replace("SERVER", target.bootstrap())
                             .replace("DIR", relative(directory))

@@ -59,7 +59,7 @@ record ToolOutput(List<String> lines, int exitCode) {
     /** The keys whose defaults differ from Kafka's, as KeyTableTest lists them, and ZooKeeper's address. */
     private static final String OTHER_DEFAULTS =
             "  (auto\\.create\\.topics\\.enable|controlled\\.shutdown\\.retry\\.backoff\\.ms"
-                    + "|log\\.dir|(log\\.)?message\\.timestamp\\.after\\.max\\.ms|moldau\\.[a-z.]+|num\\.recovery\\.threads\\.per\\.data\\.dir"
+                    + "|log\\.dir|(log\\.)?message\\.timestamp\\.after\\.max\\.ms|moldau\\.[a-z0-9.]+|num\\.recovery\\.threads\\.per\\.data\\.dir"
                     + "|replica\\.lag\\.time\\.max\\.ms|sasl\\.enabled\\.mechanisms|sasl\\.mechanism\\.inter\\.broker\\.protocol"
                     + "|(replica\\.)?socket\\.(send|receive)\\.buffer\\.bytes"
                     + "|group\\.share\\.partition\\.max\\.record\\.locks"
