@@ -13,6 +13,9 @@ directory=$(dirname "$here")/target/librdkafka-2.15.1
 
 mkdir -p "$directory"
 cd "$directory"
+# Several tests call this at the same time.
+exec 9>build.lock
+! command -v flock >/dev/null || flock 9
 quietly() {
   "$@" >> build.log 2>&1 || { echo "librdkafka: '$*' failed:" >&2; tail -20 build.log >&2; exit 1; }
 }

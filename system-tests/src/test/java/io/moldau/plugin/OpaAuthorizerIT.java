@@ -3,12 +3,12 @@ package io.moldau.plugin;
 import static io.moldau.process.AccessRules.eventually;
 import static io.moldau.process.SecuredListeners.login;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.ClassPaths;
+import io.moldau.process.CondaProgram;
 import io.moldau.process.DirectConnection;
 import io.moldau.process.Limits;
 import io.moldau.process.MoldauCommand;
@@ -16,7 +16,6 @@ import io.moldau.process.NativeProgram;
 import io.moldau.process.Ports;
 import io.moldau.process.SecuredListeners;
 import io.moldau.process.SecuredListeners.Listener;
-import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -25,7 +24,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -38,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The unchanged authorizer of Open Policy Agent asks a real {@code opa}, which must be on the PATH. */
+/** The unchanged authorizer of Open Policy Agent asks a real {@code opa}. */
 @Tag("chaos")
 class OpaAuthorizerIT {
 
@@ -114,15 +112,11 @@ class OpaAuthorizerIT {
     }
 
     private static NativeProgram startOpa(Path directory, int port) throws IOException {
-        assumeTrue(
-                Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-                        .anyMatch(place -> Files.isExecutable(Path.of(place, "opa"))),
-                "there is no opa on the PATH; conda-forge has one");
         NativeProgram opa = NativeProgram.start(
                 "opa",
                 directory.resolve("opa.out"),
                 List.of(
-                        "opa",
+                        CondaProgram.find("opa", "opa=1.17.0").toString(),
                         "run",
                         "--server",
                         "--skip-version-check",

@@ -60,6 +60,13 @@ public final class HostNetwork implements AutoCloseable {
         namespacePrefix = bridge + "-";
         addressPrefix = "10.77." + network + ".";
         takeDown(); // the network of a killed test
+        // A client that outlives the bridge must not look for these hosts beyond this machine.
+        String subnet = address(0) + "/24";
+        String metric = Long.toString(ProcessHandle.current().pid());
+        run("ip", "route", "replace", "unreachable", subnet, "metric", metric);
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(
+                        () -> NativeCommand.succeeds("ip", "route", "del", "unreachable", subnet, "metric", metric)));
         run("ip", "link", "add", bridge, "type", "bridge");
         run("ip", "addr", "add", address(HERE) + "/24", "dev", bridge);
         run("ip", "link", "set", bridge, "up");

@@ -1,18 +1,13 @@
 package io.moldau.process;
 
 import io.moldau.config.RemoteConfig;
-import java.io.File;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import org.awaitility.Awaitility;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -69,7 +64,7 @@ public final class Minio implements AutoCloseable {
                         "MINIO_BROWSER",
                         "off"),
                 List.of(
-                        program().toString(),
+                        CondaProgram.find("minio", PACKAGE).toString(),
                         "server",
                         "--address=127.0.0.1:" + port,
                         "--certs-dir=" + directory.resolve("certs"),
@@ -85,42 +80,6 @@ public final class Minio implements AutoCloseable {
             throw new AssertionError(server.tail());
         }
         Awaitility.await("MinIO").atMost(Limits.HANG).ignoreExceptions().untilAsserted(firstRequest::run);
-    }
-
-    private static synchronized Path program() throws IOException {
-        String given = System.getProperty("moldau.minio");
-        if (given != null) {
-            return Path.of(given);
-        }
-        Path prefix = ClassPaths.runs().resolveSibling("minio");
-        Path program = Stream.of(
-                        Objects.requireNonNullElse(System.getenv("PATH"), "").split(File.pathSeparator))
-                .map(place -> Path.of(place, "minio"))
-                .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
-                .findFirst()
-                .orElse(prefix.resolve("bin/minio"));
-        try (FileChannel turn = FileChannel.open(
-                prefix.resolveSibling("minio.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            turn.lock(); // other JVMs run tests, too
-            if (!Files.isExecutable(program)) {
-                NativeCommand.output(
-                        Map.of(),
-                        "micromamba",
-                        "create",
-                        "-q",
-                        "-y",
-                        "-p",
-                        prefix.toString(),
-                        "--override-channels",
-                        "-c",
-                        "conda-forge",
-                        "--no-deps",
-                        PACKAGE);
-            }
-        } catch (IllegalStateException e) {
-            throw new IOException("MinIO is missing: put minio or micromamba on the PATH, or set -Dmoldau.minio", e);
-        }
-        return program;
     }
 
     public int port() {
