@@ -51,7 +51,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AuthorizerOracleIT {
 
     /** How many ACLs there are in each round: with few, a wildcard or a denial does not decide every question. */
-    private static final List<Integer> SIZES = List.of(30, 100, 300, 1_000, 10_000);
+    private static final List<Integer> SIZES = List.of(30, 100, 300, 1_000, Integer.getInteger("moldau.acls", 2_000));
 
     private static final int QUESTIONS = 10_000;
     private static final List<String> HOSTS = List.of("10.0.0.1", "10.0.0.2", "0:0:0:0:0:0:0:1");

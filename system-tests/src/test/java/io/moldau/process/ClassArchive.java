@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class ClassArchive {
 
     /** The programs that a build starts many times. */
-    private static final Set<String> PROGRAMS = Set.of("Kafka", "Moldau", "kafka-dump-log");
+    private static final Set<String> PROGRAMS = Set.of("Kafka", "Moldau", "ZooKeeper", "kafka-dump-log");
 
     /** An option of a JVM that does not record, as it ends too late for others to profit from it. */
     static final String USE_ONLY = "-Dmoldau.archive=use";

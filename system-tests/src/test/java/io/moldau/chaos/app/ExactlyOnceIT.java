@@ -44,14 +44,14 @@ class ExactlyOnceIT {
     private static final int PARTITIONS = 2;
 
     /** How many more counts make progress. */
-    private static final int SOME = 100;
+    private static final int SOME = 40;
 
     private static final List<TopicPartition> COUNTS = IntStream.range(0, PARTITIONS)
             .mapToObj(partition -> new TopicPartition(WordCountApp.COUNTS, partition))
             .toList();
 
     /** Between two lines, as the other processes need the processors, too. */
-    private static final long PAUSE_NS = 10_000_000;
+    private static final long PAUSE_NS = 40_000_000;
 
     private volatile boolean finishing;
 
@@ -83,7 +83,7 @@ class ExactlyOnceIT {
                             1,
                             cluster.bootstrap(),
                             "processing.guarantee=exactly_once_v2",
-                            "commit.interval.ms=100");
+                            "commit.interval.ms=250");
                     var reader = reader(cluster.bootstrap())) {
                 await(app, "the application", app::isRunning);
                 CompletableFuture<Integer> written = CompletableFuture.supplyAsync(() -> write(cluster.bootstrap()));

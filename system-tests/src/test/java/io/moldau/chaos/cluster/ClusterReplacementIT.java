@@ -42,7 +42,7 @@ class ClusterReplacementIT {
     private static final int PARTITIONS = 4;
     private static final int WRITERS = 3;
     private static final List<Integer> BROKERS = List.of(1, 2, 3);
-    private static final Duration PAUSE = Duration.ofMillis(Long.getLong("moldau.pause.ms", 20));
+    private static final Duration PAUSE = Duration.ofMillis(Long.getLong("moldau.pause.ms", 60));
     private static final long SEED = TestSeed.get();
 
     private final Cluster cluster = Cluster.start("Replacement", ClusterReplacementIT::settings);

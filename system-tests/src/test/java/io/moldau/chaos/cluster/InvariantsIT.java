@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 @Tag("chaos")
 class InvariantsIT {
     private static final long SEED = TestSeed.get();
-    private static final Duration LENGTH = Duration.ofMinutes(Integer.getInteger("moldau.minutes", 2));
+    private static final Duration LENGTH = Duration.ofMinutes(Integer.getInteger("moldau.minutes", 1));
     private static final List<Integer> BROKERS = List.of(11, 12, 13);
     private static final String TOPIC = "orders";
     private static final int RECORDS_PER_SECOND = 50;

@@ -18,6 +18,9 @@ public final class Traffic {
 
     private static final int PROGRESS = 100;
 
+    /** A request for each record would take most of the machine from the brokers that restart. */
+    private static final int LINGER_MS = 20;
+
     private final String topic;
     private final int partitions;
     private final long seed;
@@ -38,6 +41,7 @@ public final class Traffic {
         this.partitions = partitions;
         this.seed = seed;
         this.writer = new Writer(1, bootstrap, topic, partitions, "all", history, seed)
+                .with(Map.of("linger.ms", LINGER_MS))
                 .with(settings)
                 .atMost(recordsPerSecond)
                 .start();
