@@ -517,6 +517,28 @@
       </properties>
     </profile>
     <profile>
+      <!-- For .ci/long, which starts the JVMs of the tests itself. -->
+      <id>long</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-classpath</id>
+                <phase>package</phase>
+                <goals><goal>build-classpath</goal></goals>
+                <configuration>
+                  <outputFile>${project.build.directory}/test.classpath</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- What bin/moldau builds on its first run: the same classes, without the checks a developer wants and without tests. -->
       <id>quick</id>
       <properties>

@@ -1,0 +1,85 @@
+package io.moldau.chaos.suite;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.TagFilter;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestIdentifier;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+
+/** The JVM of one test class. Its exit status is an {@link Outcome}. */
+public final class ClassRun implements TestExecutionListener {
+
+    /** The property with the tag expression that selects the tests. */
+    static final String TAGS = "tags";
+
+    private static final int MESSAGE_LINES = 15;
+
+    private final PrintStream report;
+    private final Map<TestIdentifier, Long> startsNs = new ConcurrentHashMap<>();
+    private Outcome outcome = Outcome.PASSED;
+    private boolean hasTests;
+
+    private ClassRun(PrintStream report) {
+        this.report = report;
+    }
+
+    /** The arguments are the class, and a file that gets its failed and skipped tests. */
+    public static void main(String[] args) throws IOException {
+        ClassRun run = new ClassRun(new PrintStream(args[1], StandardCharsets.UTF_8));
+        LauncherFactory.create()
+                .execute(
+                        LauncherDiscoveryRequestBuilder.request()
+                                .selectors(DiscoverySelectors.selectClass(args[0]))
+                                .filters(TagFilter.includeTags(System.getProperty(TAGS)))
+                                .build(),
+                        run);
+        System.exit(run.end().exitStatus);
+    }
+
+    private synchronized Outcome end() {
+        if (hasTests) {
+            return outcome;
+        }
+        report.println("no test has the tags " + System.getProperty(TAGS));
+        return Outcome.FAILED;
+    }
+
+    @Override
+    public void executionStarted(TestIdentifier test) {
+        startsNs.put(test, System.nanoTime());
+    }
+
+    @Override
+    public synchronized void executionSkipped(TestIdentifier test, String reason) {
+        hasTests = true;
+        report.println("skipped " + test.getLegacyReportingName() + ": " + reason);
+    }
+
+    @Override
+    public synchronized void executionFinished(TestIdentifier test, TestExecutionResult result) {
+        hasTests |= test.getParentId().isPresent();
+        if (test.isTest()) {
+            long seconds =
+                    Duration.ofNanos(System.nanoTime() - startsNs.get(test)).toSeconds();
+            System.out.printf("%s after %d s: %s%n", result.getStatus(), seconds, test.getLegacyReportingName());
+        }
+        result.getThrowable().ifPresent(failure -> {
+            if (result.getStatus() == TestExecutionResult.Status.ABORTED) {
+                executionSkipped(test, failure.getMessage());
+                return;
+            }
+            outcome = outcome.orWorse(Outcome.of(failure));
+            failure.printStackTrace(System.out);
+            report.println(Outcome.of(failure) + " " + test.getLegacyReportingName());
+            failure.toString().lines().limit(MESSAGE_LINES).forEach(line -> report.println("  " + line));
+        });
+    }
+}
