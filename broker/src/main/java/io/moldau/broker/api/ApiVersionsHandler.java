@@ -111,12 +111,16 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> {
 
     @Override
     public void handle(Request request, ApiVersionsRequest message) {
+        // Moldau's libraries up to 0.3.0 name themselves only in the first request of a connection.
         if (request.header().apiVersion() >= ApiVersionsRequest.CLIENT_SOFTWARE_NAME_SINCE
+                && !request.software().name().equals(ClientSoftware.NAME)
                 && !(SOFTWARE.matcher(message.clientSoftwareName()).matches()
                         && SOFTWARE.matcher(message.clientSoftwareVersion()).matches())) {
             throw new ApiException(ErrorCode.INVALID_REQUEST, "the name or version of the software is malformed");
         }
-        request.identifyClient(message.clientSoftwareName(), message.clientSoftwareVersion());
+        if (!message.clientSoftwareName().isEmpty()) {
+            request.identifyClient(message.clientSoftwareName(), message.clientSoftwareVersion());
+        }
         checkDestination(message);
         FinalizedFeatures now = features.get();
         Offer offer = offerWith(now);

@@ -368,6 +368,19 @@ class RequestDispatcherTest {
         }
     }
 
+    @Test
+    void anEarlierReleaseNamesItselfOnlyOnce() throws Exception {
+        byte[] nameless = {0, 1, 1, 0};
+        byte[][] bodies = {{0, 7, 'm', 'o', 'l', 'd', 'a', 'u', 2, '1', 0}, nameless, nameless};
+        try (TestBroker broker = broker();
+                RawClient client = new RawClient(broker.port())) {
+            for (byte[] body : bodies) {
+                client.header(API_VERSIONS, 3, 1, 10 + body.length).raw(body).flush();
+                assertThat(read(client.responseBytes(), 3).apiKeys()).isNotEmpty();
+            }
+        }
+    }
+
     private static final class ListGroups implements ApiHandler<ListGroupsRequest> {
         private final BiConsumer<Request, ListGroupsRequest> action;
 
