@@ -190,6 +190,8 @@ final class OffsetOptions {
     boolean delete(Admin admin, String group, PrintStream out) {
         if (topics.isEmpty()) {
             throw new Failure("--delete-offsets needs --topic");
+        } else if (dryRun) {
+            throw new Failure("--delete-offsets deletes at once, and takes no --dry-run");
         } else if (isShare) {
             return deleteOfShareGroup(admin, group, out);
         }

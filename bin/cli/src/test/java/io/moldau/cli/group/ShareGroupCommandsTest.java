@@ -199,6 +199,8 @@ class ShareGroupCommandsTest {
                         shareTool(
                                 "--reset-offsets --group new --group readers --group workers --topic jobs:1 --to-latest --execute"))
                 .isOne();
+        assertThat(shareTool("--delete-offsets --group new --topic jobs --dry-run"))
+                .isOne();
         assertThat(admin.groups.shares().offsets("new").join()).isEqualTo(Map.of(jobs(1), new ShareOffset(5, null)));
         assertThat(shareTool("--delete-offsets --group new --topic jobs")).isZero();
         assertThat(admin.groups.shares().offsets("new").join()).isEmpty();
