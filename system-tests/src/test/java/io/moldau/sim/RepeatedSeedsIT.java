@@ -38,7 +38,10 @@ class RepeatedSeedsIT {
     }
 
     private static List<String> runsOf(JavaProcess process) {
-        assertThat(process.awaitExit(Limits.HANG)).as(process::tail).isZero();
+        // Each JVM computes for a minute or two, and shares its core with other tests.
+        assertThat(process.awaitExit(Limits.HANG.multipliedBy(3)))
+                .as(process::tail)
+                .isZero();
         return process.output().lines().filter(line -> line.startsWith(PREFIX)).toList();
     }
 
