@@ -50,8 +50,12 @@ public final class LostLogs {
     /** The empty logs that have replaced missing ones, until their partitions have a leader. */
     private final Set<TopicPartition> replaced = new HashSet<>();
 
+    /** Listed before their partitions have a leader: one from the ISR shows that nothing is lost. */
+    private final Set<TopicPartition> presumed = new HashSet<>();
+
     private final Map<LogDir, Listing> lost = new LinkedHashMap<>();
     private boolean mayLackLogs;
+    private boolean isFirstRequest = true;
     private boolean stopped;
 
     LostLogs(LogStore store, Alarms alarms, Loop loop) {
@@ -100,19 +104,32 @@ public final class LostLogs {
         }
     }
 
-    void onCreated(AssignedReplica assigned) {
-        if (mayLackLogs && assigned.replica() != ReplicaStatus.NEW) {
+    void onCreated(AssignedReplica assigned, LogDir dir) {
+        Listing listing = lost.get(dir);
+        ReplicaStatus status = assigned.replica();
+        if (mayLackLogs && status != ReplicaStatus.NEW) {
             replaced.add(assigned.partition());
+        } else if (isFirstRequest && status == ReplicaStatus.WITHOUT_LEADER && listing != null) {
+            // The first run on a new disk refuses such a log. With it, the controller elects a replica that may be
+            // behind.
+            presumed.add(assigned.partition());
+            listing.partitions.add(assigned.partition());
+            listing.onChange();
         }
     }
 
     /** The controller's first request names every replica that the broker has had; later ones are new to it. */
     void onRequestApplied() {
         mayLackLogs = false;
+        isFirstRequest = false;
     }
 
     /** A replica has taken its role. A follower gets the records again from its leader. */
-    void onRole(Log log, int leader, boolean leads) {
+    void onRole(Log log, PartitionState state, boolean leads) {
+        int leader = state.leader();
+        if (leader >= 0 && presumed.remove(log.partition()) && state.uncleanEpoch() < 0) {
+            forget(log.partition());
+        }
         Listing listing = leader >= 0 && replaced.remove(log.partition()) && leads ? lost.get(log.dir()) : null;
         if (listing != null) {
             LOG.error("{} has lost its log, and no other replica has one: it leads with an empty log", log.partition());

@@ -279,7 +279,7 @@ public final class Replicas {
                 config -> store.create(partition, assigned.topicId(), config, assigned.replica(), (log, error) -> {
                     withoutLog.set(partition, error instanceof ApiException);
                     if (log != null) {
-                        lostLogs.onCreated(assigned);
+                        lostLogs.onCreated(assigned, log.dir());
                         applyMissedConfig(log, config);
                         apply(partitions.shardOf(partition), List.of(new RoleChange(log, assigned, done)));
                     } else {
@@ -322,7 +322,7 @@ public final class Replicas {
         }
         if (error == ErrorCode.NONE) {
             int leader = change.assigned().state().leader();
-            lostLogs.onRole(change.log(), leader, leader == partitions.brokerId());
+            lostLogs.onRole(change.log(), change.assigned().state(), leader == partitions.brokerId());
         }
         change.done().accept(error);
     }
