@@ -32,6 +32,7 @@ public final class Continuity {
     /** Kept here, because the directory forgets it once the broker has registered. */
     private final boolean lostWrites;
 
+    private boolean leadsFromDisk;
     private boolean unchecked;
     private boolean adopted;
 
@@ -75,6 +76,7 @@ public final class Continuity {
         }
         unchecked = false;
         adopted = false;
+        leadsFromDisk = fromDisk;
         doubtful = assigned.unclean()
                 || (fromDisk
                         && (lostWrites || log.dir().wasAbsent() || log.config().isUnconfirmed()));
@@ -103,6 +105,11 @@ public final class Continuity {
     /** Notes that the bucket has records beyond the log's. */
     public void doubt() {
         doubtful = true;
+    }
+
+    /** Whether the replica leads with the log of its start, which an earlier run may have written without the bucket. */
+    public boolean leadsFromDisk() {
+        return leadsFromDisk;
     }
 
     /** Whether the replica leads without an answer of the bucket. */

@@ -46,6 +46,12 @@ final class Claim implements Duty {
     /** Whether the log has led without the bucket's answer: a quick restart on an old disk keeps its leader epoch. */
     private boolean ledUnchecked;
 
+    /** The writer's era at that time: while the bucket is contested, the manifest is left alone. */
+    private int agreedEra;
+
+    /** Whether this run has claimed a manifest. */
+    private boolean hasAgreed;
+
     Claim(TieredReplica replica, Orphans orphans) {
         this.replica = replica;
         this.manifests = replica.manifests();
@@ -63,7 +69,9 @@ final class Claim implements Duty {
         int epoch = manifests.leaderEpoch();
         if (!Tiering.isInCharge(replica)) {
             manifests.release();
-            return isUnconfirmedLeader() && agreedEpoch != epoch ? agreeUnconfirmed(epoch) : null;
+            boolean isDue = agreedEpoch != epoch
+                    || agreedEra != replica.ports().writer().era();
+            return isUnconfirmedLeader() && isDue ? agreeUnconfirmed(epoch) : null;
         } else if (manifests.claimed() != null || (readEpoch == epoch && awaitsRestore(manifests.known()))) {
             return null;
         }
@@ -76,6 +84,7 @@ final class Claim implements Duty {
                 if (stillLeads(epoch)) {
                     manifests.claim(epoch);
                     ledUnchecked = false;
+                    hasAgreed = true;
                     log.tier().setUploadedEnd(end);
                 }
             });
@@ -113,6 +122,8 @@ final class Claim implements Duty {
      * the settings.
      */
     private CompletableFuture<?> agreeUnconfirmed(int epoch) {
+        agreedEpoch = -1;
+        agreedEra = replica.ports().writer().era();
         return read().thenCompose(found -> {
             if (manifests.leaderEpoch() != epoch || awaitsRestore(found)) {
                 agreedEpoch = epoch;
@@ -121,13 +132,15 @@ final class Claim implements Duty {
             boolean isAdopted = replica.partition().continuity().isAdopted();
             boolean agrees = found == null
                     || manifests.obstacle() != null
-                    || (!isAdopted && commonEnd(found) >= found.endOffset());
+                    || (!isAdopted && !mayShareEpochs(found) && commonEnd(found) >= found.endOffset());
             CompletableFuture<?> agreed = found == null || agrees
                     ? completedFuture(null)
                     : agree(found)
-                            .thenCompose(next -> manifests.leaderEpoch() == epoch
-                                    ? manifests.write(next.withReleasing(false))
-                                    : failedFuture(new IOException("the leader has changed")));
+                            .thenCompose(next -> !isAdopted && next.equals(found)
+                                    ? completedFuture(found)
+                                    : manifests.leaderEpoch() == epoch
+                                            ? manifests.write(next.withReleasing(false))
+                                            : failedFuture(new IOException("the leader has changed")));
             return agreed.thenRun(() -> agreedEpoch = epoch);
         });
     }
@@ -204,9 +217,13 @@ final class Claim implements Duty {
     /** Whether the log may have other records than the bucket in the same leader epoch, which checksums would show. */
     private boolean mayShareEpochs(Manifest found) {
         return (replica.partition().continuity().isAdopted()
+                        || (!hasAgreed
+                                && replica.partition().continuity().leadsFromDisk()
+                                && Lineage.commonEnd(log, found) >= found.endOffset())
                         || (ledUnchecked && found.leaderEpoch() == manifests.leaderEpoch()))
                 && !log.compaction().mayHaveGaps()
-                && log.integrity().quarantine().damaged().isEmpty();
+                && log.integrity().quarantine().damaged().stream()
+                        .allMatch(range -> range.end() <= log.head().firstStoredOffset());
     }
 
     /** The stray of the bucket from which the log's segments are copied, if it continues the manifest's older ones. */

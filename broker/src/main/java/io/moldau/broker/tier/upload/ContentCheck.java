@@ -32,7 +32,7 @@ final class ContentCheck {
     CompletableFuture<Long> sameEnd(Manifest manifest, long limit) {
         return replica.objects().allSegments(manifest).thenCompose(all -> {
             List<RemoteSegment> doubtful = all.stream()
-                    .filter(each -> each.baseOffset() >= log.localStartOffset() && each.baseOffset() < limit)
+                    .filter(each -> each.baseOffset() >= log.head().firstStoredOffset() && each.baseOffset() < limit)
                     .toList();
             return doubtful.isEmpty() ? completedFuture(limit) : search(doubtful, doubtful.size() - 1, limit);
         });
