@@ -23,8 +23,13 @@ final class Advice {
             "moldau config set", OperatorStep.LOWER_MINIMUM);
 
     /** These only read, or are the user's order to delete. */
-    private static final List<String> WITHOUT_STEP =
-            List.of("moldau log strays", "moldau doctor", "moldau log audit", "moldau txn find", "moldau log discard");
+    private static final List<String> WITHOUT_STEP = List.of(
+            "moldau log strays",
+            "moldau doctor",
+            "moldau log audit",
+            "moldau txn find",
+            "moldau job list",
+            "moldau log discard");
 
     private Advice() {}
 

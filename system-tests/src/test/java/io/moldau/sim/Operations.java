@@ -430,8 +430,7 @@ final class Operations {
 
     List<SimNode> awaitingVolumes() {
         return cluster.running().stream()
-                .filter(node ->
-                        node.alarms().isRaised("log-missing") && node.disk().exists(UNFILLED))
+                .filter(node -> node.alarms().isRaised("log-missing"))
                 .toList();
     }
 

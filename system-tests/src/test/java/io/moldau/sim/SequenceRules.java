@@ -37,7 +37,7 @@ final class SequenceRules {
     private final World world;
     private final Map<Long, Value> served = new TreeMap<>();
 
-    /** The offsets at which a consumer waits or gets an error: it skips no record there. */
+    /** The offsets at which a consumer waits or gets an error: it skips no record from there on. */
     private final Set<Long> blocked = new HashSet<>();
 
     private boolean isOffline = true;
@@ -86,6 +86,7 @@ final class SequenceRules {
         // A follower keeps what lies below an unordered start of its leader in place, and raises an alarm.
         List<Owed> setAside = skipped.stream()
                 .filter(record -> !isBelowStartOnFollower(record))
+                .filter(record -> blocked.stream().noneMatch(offset -> offset < record.offset()))
                 .toList();
         requireListed(setAside);
         if (asksHealth || (setAside.isEmpty() && !isAlarmed())) {

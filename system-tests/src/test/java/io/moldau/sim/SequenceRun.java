@@ -19,8 +19,8 @@ final class SequenceRun implements Run {
     /** In the order of their harm. */
     private static final List<OperatorStep> WAYS_TO_A_LEADER = List.of(
             OperatorStep.RECOVER,
-            OperatorStep.GIVE_UP_VOLUME,
             OperatorStep.ELECT_UNCLEAN,
+            OperatorStep.GIVE_UP_VOLUME,
             OperatorStep.LEAD_WITHOUT_BUCKET);
 
     /** The fakes stall where they draw 0 of many numbers. Without stalls the steps alone decide the situation. */
