@@ -242,6 +242,27 @@ class OrderStoriesTest {
     }
 
     @Test
+    void theFirstUploadMakesNoOrderOfAShortLeadersStart() {
+        world.addTieredBrokers(3, BROKERS);
+        world.operator().createTopic(TOPIC, 1, Map.of("retention.ms", "-1"));
+        write();
+        stopAll();
+        removeOldest(first, 3);
+        runOtherRelease(first);
+        startAll();
+        world.createTieredTopic("other", 1, Map.of());
+
+        world.operator().configure(TOPIC, TopicTiering.ENABLE, "true");
+        world.runFor(5_000);
+
+        assertThat(bases(second)).startsWith(0L);
+        stop(first);
+        until(() -> objects() > 3, "the uploads of a whole log");
+        first.ensureRunning();
+        assertWhole();
+    }
+
+    @Test
     void theShortLeaderCopiesTheRecordsOnceItFollows() {
         plain("-1");
         long bytes = log(first).sizeInBytes();

@@ -194,6 +194,10 @@ final class LeaderState {
         return low;
     }
 
+    boolean followersStartAt(long offset) {
+        return followers.values().stream().allMatch(each -> each.logStartOffset() >= offset);
+    }
+
     private void completeDeletions() {
         if (!parked.deletions().isEmpty()) {
             parked.deletions().completeUpTo(lowWatermark());

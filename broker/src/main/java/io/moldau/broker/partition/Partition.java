@@ -358,6 +358,13 @@ public final class Partition {
         }
     }
 
+    /** Whether an order explains the start of this leader's log, or every follower has reported no older records. */
+    public boolean isStartUndisputed() {
+        LeaderState leader = leadership;
+        return log.orderedStartOffset() == log.logStartOffset()
+                || (leader != null && leader.followersStartAt(log.logStartOffset()));
+    }
+
     /** Advances the leader's log start offset; returns the offset that the followers have to reach. */
     private long deleteBefore(long offset) {
         if (log.config().compaction().enabled() && !log.config().retention().enabled()) {

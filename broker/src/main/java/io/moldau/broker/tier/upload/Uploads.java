@@ -99,6 +99,11 @@ final class Uploads implements Duty {
         if (local == null) {
             awaitStable();
             return null;
+        } else if (manifest.generation() == 0 && !replica.partition().isStartUndisputed()) {
+            // Replicas take a manifest's start for an order.
+            return CompletableFuture.failedFuture(new IOException("another replica may have records before offset "
+                    + from + ", and no order has deleted them. Start all replicas; then let the one with the oldest"
+                    + " records lead, or delete these records"));
         }
         long position = bytesBelow(log, local.segment().extent(), from);
         var offsets = new OffsetRange(from, local.offsets().end());
