@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -136,8 +137,8 @@ class TierRestoreStoriesTest {
         assertThat(topicFile(world).settings()).containsEntry(TopicTiering.ENABLE, "false");
     }
 
-    @Test
-    void aCrashThatTakesTheProducersOfARestoredLogLosesNoMarker() {
+    /** Returns the number of the transaction inside of which the bucket ends. */
+    private int loseTheOnlyDiskInTransaction(IntPredicate wanted, boolean leaderWaits) {
         world.addTieredBrokers(
                 1,
                 Map.of(
@@ -149,7 +150,7 @@ class TierRestoreStoriesTest {
                         "1",
                         "transaction.state.log.min.isr",
                         "1"));
-        world.createTieredTopic(TOPIC, 1, Map.of("segment.bytes", "370"));
+        world.createTieredTopic(TOPIC, 1, Map.of("segment.bytes", "370", TopicTiering.LEADER_WAITS, "" + leaderWaits));
         SimTransactions transactions = world.transactions(TOPIC, 1);
         int[] stranded = {-1};
         world.bucket().onChange(key -> {
@@ -157,9 +158,46 @@ class TierRestoreStoriesTest {
                 stranded[0] = lastOpenTransaction();
             }
         });
-        world.runUntil(() -> stranded[0] > 3, LIMIT_MS, "an upload that ends inside a transaction");
+        world.runUntil(
+                () -> stranded[0] > 3 && wanted.test(stranded[0]),
+                LIMIT_MS,
+                "an upload that ends inside a transaction");
         transactions.finish();
         loseDisks();
+        return stranded[0];
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aTransactionAtTheEndOfAnAdoptedStrayEndsAsItDid(boolean committed) {
+        int last =
+                loseTheOnlyDiskInTransaction(number -> CommittedTransactions.isCommitted(number) == committed, false);
+        long end = manifest(world).endOffset();
+        world.timeline().afterEachEvent(() -> {}); // the story uses offsets twice
+        world.bucket().inject(BucketFault.FAILING);
+        world.runFor(10_000);
+        startEmpty();
+        SimWriter writer = world.writer(TOPIC, 1, Acks.ALL).unchecked();
+        world.runUntil(() -> writer.acknowledged() > 0, LIMIT_MS, "another history");
+        writer.finish();
+        world.bucket().heal();
+        world.runUntil(() -> !manifest(world).setAside().isEmpty(), LIMIT_MS, "the stray");
+        world.runFor(2_000);
+        var commands = new SimCommands(world);
+
+        commands.adopt(commands.strays().get(0));
+
+        world.runUntil(() -> world.endOffset(TOPIC, 0) != NO_LEADER, LIMIT_MS, "a leader");
+        assertThat(world.endOffset(TOPIC, 0)).isEqualTo(end + 1);
+        // The reader fails the run at an aborted record.
+        CommittedTransactions read = world.committedReader(TOPIC, 1);
+        world.runUntil(() -> read.hasAllBefore(last + 1), LIMIT_MS, "all committed records");
+        world.runFor(2_000);
+    }
+
+    @Test
+    void aCrashThatTakesTheProducersOfARestoredLogLosesNoMarker() {
+        loseTheOnlyDiskInTransaction(number -> true, true);
         long end = manifest(world).endOffset();
         startEmpty();
         world.runUntil(() -> world.endOffset(TOPIC, 0) == end + 1, LIMIT_MS, "the marker");

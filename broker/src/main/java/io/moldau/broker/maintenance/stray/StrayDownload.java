@@ -21,6 +21,7 @@ import io.moldau.broker.tier.bucket.DamagedObjectException;
 import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.RemotePartition;
 import io.moldau.broker.tier.bucket.RemoteSegment;
+import io.moldau.broker.tier.restore.LostMarkers;
 import io.moldau.broker.tier.upload.DiskWork;
 import io.moldau.broker.tier.upload.Lineage;
 import io.moldau.protocol.api.ApiException;
@@ -72,8 +73,9 @@ final class StrayDownload {
                 .thenCompose(begun -> !begun
                         ? completedFuture(true)
                         : objects.segmentsOf(aside.page())
-                                .thenCompose(this::copyAll)
-                                .thenCompose(copied -> work.inDirectory(() -> finish(start, topicId, alias)))
+                                .thenCompose(segments ->
+                                        copyAll(segments).thenCompose(copied -> markersAfter(manifest, segments)))
+                                .thenCompose(markers -> work.inDirectory(() -> finish(start, topicId, alias, markers)))
                                 .exceptionallyCompose(error -> work.inDirectory(() -> {
                                             StrayDirectories.delete(
                                                     disk,
@@ -120,6 +122,17 @@ final class StrayDownload {
         return last;
     }
 
+    /** Only the bucket knows how the last transactions have ended: an open one would take its producer's next marker. */
+    private CompletableFuture<byte[]> markersAfter(Manifest manifest, List<RemoteSegment> segments) {
+        Manifest view = manifest.withSegments(List.of(), segments)
+                .withOffsets(aside.page().baseOffset(), aside.page().endOffset(), aside.epochs());
+        return objects.readIfIntact(segments.get(segments.size() - 1), SegmentFiles.SNAPSHOT)
+                .thenCompose(snapshot -> snapshot.isEmpty()
+                        ? completedFuture(new byte[0])
+                        : LostMarkers.batchesAfter(
+                                view, snapshot.get(), objects, aside.page().maxTimestampMs()));
+    }
+
     /** A log rebuilds what is missing. On a disk, only the segment with its marker lists an aborted transaction. */
     private CompletableFuture<Optional<byte[]>> small(RemoteSegment segment, String suffix) {
         return suffix.equals(SegmentFiles.TXN_INDEX)
@@ -154,9 +167,9 @@ final class StrayDownload {
         }
     }
 
-    private boolean finish(long start, Uuid topicId, String alias) throws IOException {
+    private boolean finish(long start, Uuid topicId, String alias, byte[] markers) throws IOException {
         // The log continues in a segment of its own, with the producers of the last snapshot.
-        write(aside.page().endOffset(), SegmentFiles.LOG, new byte[0]);
+        write(aside.page().endOffset(), SegmentFiles.LOG, markers);
         if (start < aside.page().baseOffset()) {
             new TierFile(start, aside.page().baseOffset()).write(disk, draft);
         }

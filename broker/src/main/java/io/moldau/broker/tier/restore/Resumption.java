@@ -6,8 +6,6 @@ import io.moldau.broker.log.checkpoint.StrayAlias;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.DiskFile;
 import io.moldau.broker.log.producer.ActiveProducer;
-import io.moldau.broker.log.producer.CorruptSnapshotException;
-import io.moldau.broker.log.producer.ProducerStates;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.broker.partition.Continuity;
 import io.moldau.broker.partition.PartitionState;
@@ -313,18 +311,10 @@ public final class Resumption implements Duty {
         }
         return whileAwaited(awaited, replica.tail(), found -> {
             RemoteLog.Tail tail = requireEnd(found, manifest);
-            return lacksEpochs || hasOpenTransaction(tail) ? restartAt(awaited, tail) : onceTruncated();
+            return lacksEpochs || !LostMarkers.openIn(tail.producers()).isEmpty()
+                    ? restartAt(awaited, tail)
+                    : onceTruncated();
         });
-    }
-
-    private static boolean hasOpenTransaction(RemoteLog.Tail tail) {
-        var producers = new ProducerStates(Integer.MAX_VALUE);
-        try {
-            producers.restore(tail.producers().duplicate());
-        } catch (CorruptSnapshotException e) {
-            return false;
-        }
-        return producers.describe().stream().anyMatch(each -> each.txnFirstOffset() >= 0);
     }
 
     private static RemoteLog.Tail requireEnd(RemoteLog.@Nullable Tail tail, Manifest manifest) {
