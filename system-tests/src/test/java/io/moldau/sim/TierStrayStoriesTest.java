@@ -3,6 +3,7 @@ package io.moldau.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.admin.StoredLog;
+import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
 import io.moldau.broker.maintenance.stray.StrayAlarm;
 import io.moldau.broker.tier.bucket.Bucket;
 import io.moldau.broker.tier.watch.TierAlarms;
@@ -108,6 +109,71 @@ class TierStrayStoriesTest {
 
         readUpTo("orders", second.manifest().endOffset());
         assertThat(remote().segments()).isEqualTo(second.segments());
+    }
+
+    @Test
+    void adoptingTheRecordsBehindAGapKeepsThoseBeforeIt() {
+        begin(1);
+        write();
+        write();
+        BucketLog before = remote();
+        world.broker(1).kill();
+        world.bucket().remove(before.directory() + "manifest.json");
+        world.bucket().remove(before.keyOf(before.segments().get(1)));
+        world.broker(1).start();
+        world.runUntil(() -> world.broker(1).alarms().isRaised(StrayAlarm.NAME), LIMIT_MS, "the alarm");
+
+        assertAdoptionKeepsTheOldest(inBucket(), before);
+    }
+
+    @Test
+    void adoptingTheSegmentsBehindDamageKeepsTheBucketsOlderRecords() {
+        begin(1);
+        world.operator().configure("orders", "local.retention.ms", "600000");
+        world.operator().configure("orders", "local.retention.bytes", "1000000");
+        world.runUntil(world.operator()::isDone, LIMIT_MS, "the setting");
+        write();
+        write();
+        write();
+        BucketLog before = remote();
+        SimNode broker = world.broker(1);
+        broker.kill();
+        String oldest = broker.disk().paths().stream()
+                .filter(path -> path.startsWith("orders-0/") && path.endsWith(".log"))
+                .sorted()
+                .findFirst()
+                .orElseThrow();
+        byte[] bytes = broker.disk().bytes(oldest).clone();
+        bytes[bytes.length - 1] ^= 1;
+        broker.disk().put(oldest, bytes);
+        broker.disk().remove(OffsetCheckpoint.RECOVERY_POINTS);
+        broker.start();
+        world.runUntil(() -> broker.alarms().isRaised(StrayAlarm.NAME), LIMIT_MS, "the alarm");
+        world.runUntil(() -> world.endOffset("orders", 0) == before.manifest().endOffset(), LIMIT_MS, "a leader");
+
+        assertAdoptionKeepsTheOldest(
+                commands.strays().stream()
+                        .filter(each -> each.startOffset() > 0)
+                        .findFirst()
+                        .orElseThrow(),
+                before);
+    }
+
+    private void assertAdoptionKeepsTheOldest(StoredLog stray, BucketLog before) {
+        commands.adopt(stray);
+        commands.confirm();
+        write();
+
+        assertThat(remote().manifest().startOffset()).isPositive().isEqualTo(stray.startOffset());
+        assertThat(world.bucket().keys())
+                .contains(before.keyOf(before.segments().get(0)));
+        assertThat(inBucket().startOffset()).isZero();
+
+        long end = inBucket().endOffset();
+        commands.adopt(inBucket());
+        world.runFor(2_000);
+        assertThat(remote().manifest().startOffset()).isZero();
+        readUpTo("orders", end);
     }
 
     @Test

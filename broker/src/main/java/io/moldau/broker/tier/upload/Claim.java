@@ -211,7 +211,20 @@ final class Claim implements Duty {
         return adoptedFrom(found)
                 .thenCompose(
                         source -> source.map(own -> revive(found, own.page().baseOffset(), own))
-                                .orElseGet(compared));
+                                .orElseGet(() -> startsElsewhere(found) ? agree(found, -1) : compared.get()));
+    }
+
+    /**
+     * Whether a log that was just adopted replaces all of the manifest's records, because either would take the other's
+     * start for an order. A stray may begin behind damage, and its adoption sets the older records aside.
+     */
+    private boolean startsElsewhere(Manifest found) {
+        long start = found.startOffset();
+        return found.leaderEpoch() < manifests.leaderEpoch()
+                && !manifests.isOverruled(found)
+                && !log.tier().hasRemoteRecords()
+                && log.logStartOffset() != start
+                && Lineage.heldFrom(found, log.epochs().entries(), start) <= log.logStartOffset();
     }
 
     /** Whether the log may have other records than the bucket in the same leader epoch, which checksums would show. */
@@ -303,6 +316,8 @@ final class Claim implements Duty {
                     long start = Math.max(found.startOffset(), log.logStartOffset());
                     List<RemoteSegment> others = all.subList(kept.size(), all.size());
                     if (border <= log.logStartOffset()) {
+                        // The start of an adopted log is no order for the records that it replaces.
+                        others = replica.partition().continuity().isAdopted() ? all : others;
                         kept.clear();
                     }
                     if ((kept.isEmpty() ? start : kept.get(kept.size() - 1).endOffset()) < border) {
