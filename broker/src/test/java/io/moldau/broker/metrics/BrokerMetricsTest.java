@@ -165,7 +165,7 @@ class BrokerMetricsTest {
         tick();
         assertThat(gauge(size)).isEqualTo(fixture.find(ZERO).log().sizeInBytes());
         assertThat(gauge(underReplicated)).isEqualTo(0);
-        fixture.stop(ZERO, 1, true);
+        fixture.stop(ZERO, -2, true);
         tick();
         assertThat(names()).doesNotContain(size, underReplicated);
         assertThat(metrics.all())
@@ -183,7 +183,7 @@ class BrokerMetricsTest {
         append(3);
         tick();
         assertThat(meter(ofTopic).getCount()).isEqualTo(3);
-        fixture.stop(ZERO, 1, true);
+        fixture.stop(ZERO, -2, true);
         tick();
         assertThat(names()).doesNotContain(ofTopic);
         assertThat(meter(total).getCount()).isEqualTo(3);
