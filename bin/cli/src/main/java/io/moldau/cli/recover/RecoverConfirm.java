@@ -184,6 +184,16 @@ public final class RecoverConfirm extends AdminCommand {
                     + "). See moldau cluster health");
             return "UNKNOWN: a leader does not answer";
         }
+        boolean dropsBucket = !isTiered && TopicTiering.isOn(TopicTiering.DELETE_ON_DISABLE, settings);
+        if ((hasLimits || dropsBucket) && logs.size() < topic.partitions().size()) {
+            obstacles.add(topic.name() + " has partitions without a leader, so what it deletes is unknown."
+                    + " Repeat this when they have one, or first set "
+                    + (hasLimits ? MAX_AGE + "=-1 and " + MAX_BYTES + "=-1" : TopicTiering.DELETE_ON_DISABLE + "=false")
+                    + " with moldau topic alter");
+            if (!hasLimits) {
+                effects.add("UNKNOWN: partitions without a leader are not counted");
+            }
+        }
         if (hasLimits) {
             effects.add(retention(topic, logs, maxAgeMs, maxBytes));
         }

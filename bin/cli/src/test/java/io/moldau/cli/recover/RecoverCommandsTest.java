@@ -223,6 +223,25 @@ class RecoverCommandsTest {
         assertThat(confirm(admin, "orders", "--execute")).contains("Confirmed topic orders.");
     }
 
+    @Test
+    void confirmRefusesLimitsWhileAPartitionHasNoLeader() {
+        FakeAdmin admin = new FakeAdmin().topic("orders", 3);
+        Map<String, String> settings = admin.configs.of(ConfigResource.topic("orders"));
+        settings.putAll(Map.of(TopicConfig.UNCONFIRMED, "true", "cleanup.policy", "delete", "retention.ms", "1000"));
+        admin.logs.segments.put(new TopicPartition("orders", 0), List.of(segment(0, 10, 3_000)));
+        admin.logs.segments.put(new TopicPartition("orders", 1), List.of(segment(0, 10, 3_000)));
+
+        FakeConsole console = new FakeConsole();
+        InstantSource clock = InstantSource.fixed(Instant.ofEpochMilli(5_000));
+        assertThat(console.run(c -> new RecoverConfirm(c, given -> admin, clock), "--all", "--execute"))
+                .isOne();
+        assertThat(console.err()).contains("orders", "without a leader");
+        assertThat(settings).containsKey(TopicConfig.UNCONFIRMED);
+
+        settings.put("retention.ms", "-1");
+        assertThat(confirm(admin, "orders", "--execute")).contains("Confirmed topic orders.");
+    }
+
     private static SegmentDescription segment(long base, long end, long newestMs) {
         return new SegmentDescription(base, end, 100, newestMs, newestMs, "NO_LIMITS", -1, -1);
     }
