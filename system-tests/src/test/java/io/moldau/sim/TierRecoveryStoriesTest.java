@@ -72,6 +72,27 @@ class TierRecoveryStoriesTest {
     }
 
     @Test
+    void theBucketKeepsTheSettingsThatARecoveryHasLost() throws IOException {
+        begin();
+        tier();
+        raiseShareVersion();
+        admin().configs()
+                .alter(ConfigResource.group("queue"), Map.of("share.isolation.level", "read_committed"), Set.of())
+                .join();
+        recover();
+        confirm("--all", "--execute");
+        world.runFor(30_000);
+        world.broker(1).restart();
+        world.runFor(30_000);
+
+        assertThat(world.bucket().keys())
+                .filteredOn(key -> key.contains(".json.replaced-"))
+                .singleElement()
+                .satisfies(
+                        key -> assertThat(world.bucket().bytes(key)).asString().contains("read_committed"));
+    }
+
+    @Test
     void aConfirmedTopicStaysTieredAndGetsItsSettingsFromTheBucket() throws IOException {
         begin();
         tier();

@@ -2,6 +2,7 @@ package io.moldau.broker.tier.bucket;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,13 @@ public record ClusterFile(
     /** With the fields of release 0.7.0. */
     public ClusterFile(int version, List<TopicFile> topics, List<Acl> acls, List<Quota> quotas, List<Offset> offsets) {
         this(version, topics, acls, quotas, offsets, List.of(), Map.of(), Map.of());
+    }
+
+    /** Whether this file has all ACLs, quotas and settings of groups that {@code other} has. */
+    public boolean hasSettingsOf(ClusterFile other) {
+        return Set.copyOf(acls).containsAll(other.acls)
+                && Set.copyOf(quotas).containsAll(other.quotas)
+                && groups.entrySet().containsAll(other.groups.entrySet());
     }
 
     public static String keyOf(String clusterId) {

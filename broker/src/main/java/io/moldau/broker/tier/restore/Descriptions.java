@@ -168,12 +168,27 @@ public final class Descriptions {
             saved = null;
             CompletableFuture<?> put = now.equals(last)
                     ? CompletableFuture.completedFuture(true)
-                    : bucket.call(store -> store.put(ClusterFile.keyOf(clusterId), BucketJson.write(now)));
+                    : replace(ClusterFile.keyOf(clusterId), last, now, known == null);
             return put.thenApply(done -> {
                 saved = now;
                 dueMs = nowMs + periodMs();
                 return true;
             });
         }));
+    }
+
+    /**
+     * Settings that this controller has never seen may have been lost with the metadata, and not removed by a user. The
+     * bucket then has their only copy, which stays under another key.
+     */
+    private CompletableFuture<?> replace(String key, ClusterFile last, ClusterFile now, boolean isInherited) {
+        String aside = key + ".replaced-" + state.clock().wallMs();
+        CompletableFuture<?> kept = isInherited && !now.hasSettingsOf(last)
+                ? bucket.call(store -> store.put(aside, BucketJson.write(last)))
+                        .thenRun(() -> LOG.warn(
+                                "the cluster lacks ACLs, quotas or group settings that the bucket had; {} keeps them",
+                                aside))
+                : CompletableFuture.completedFuture(true);
+        return kept.thenCompose(done -> bucket.call(store -> store.put(key, BucketJson.write(now))));
     }
 }
