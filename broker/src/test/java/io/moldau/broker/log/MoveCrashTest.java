@@ -194,4 +194,18 @@ class MoveCrashTest {
 
         assertThat(moving.directories()).containsExactly("a/topic-0.*-stray", "b/topic-0");
     }
+
+    @Test
+    void anOldLogWhoseCopyHasOtherBytesIsOnlySetAside() {
+        MovingLog moving = killedInTheSwitch();
+        String segment = "topic-0/00000000000000000000.log";
+        byte[] bytes = moving.b.bytes(segment);
+        bytes[bytes.length - 1] ^= 1;
+        moving.b.put(segment, bytes);
+
+        moving.restart();
+        moving.settle();
+
+        assertThat(moving.directories()).containsExactly("a/topic-0.*-stray", "b/topic-0");
+    }
 }

@@ -7,10 +7,13 @@ import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.directory.PartitionDirectory;
 import io.moldau.broker.log.disk.Disk;
+import io.moldau.broker.log.disk.DiskFile;
+import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.wire.Uuid;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param marked the logs that have a {@link MoveMarker}, and may have continued in another directory
  */
 record InterruptedMoves(List<Future> futures, Set<TopicPartition> marked) {
+
+    private static final int COMPARED_BYTES = 64 << 10;
 
     /**
      * A future directory.
@@ -109,5 +114,39 @@ record InterruptedMoves(List<Future> futures, Set<TopicPartition> marked) {
                 && (last < log.logStartOffset()
                         || (last < log.endOffset()
                                 && log.epochs().epochFor(last) == other.epochs().epochFor(last)));
+    }
+
+    /**
+     * Whether the segments of {@code log} begin with the bytes of those of {@code other}, apart from those that retention
+     * or compaction may have changed since the switch. Blocks; only while neither log is in use.
+     */
+    static boolean hasBytesOf(Log log, Log other) throws IOException {
+        Disk disk = log.dir().disk();
+        ByteBuffer expected = ByteBuffer.allocateDirect(COMPARED_BYTES);
+        ByteBuffer found = ByteBuffer.allocateDirect(COMPARED_BYTES);
+        for (Segment segment : other.describeSegments(each -> each)) {
+            String path = segment.logPath();
+            int size = segment.sizeInBytes();
+            long copied = disk.exists(path) ? disk.size(path) : 0;
+            if (size == 0
+                    || segment.endOffset() <= log.localStartOffset()
+                    || (copied != size && log.compaction().mayHaveGaps())) {
+                continue;
+            } else if (copied < size) {
+                return false;
+            }
+            try (DiskFile original = other.dir().disk().open(path, Disk.Access.READ);
+                    DiskFile copy = disk.open(path, Disk.Access.READ)) {
+                for (long at = 0; at < size; at += COMPARED_BYTES) {
+                    int bytes = (int) Math.min(COMPARED_BYTES, size - at);
+                    if (original.read(expected.clear().limit(bytes), at) != bytes
+                            || copy.read(found.clear().limit(bytes), at) != bytes
+                            || !expected.flip().equals(found.flip())) {
+                        return false;
+                    }
+                }
+            }
+        }
+        return true;
     }
 }

@@ -161,11 +161,18 @@ public final class LogStore {
     /** Only the two logs of one move, of which the one in use has all records, prove that the other is obsolete. */
     private void dropDuplicate(Log log, StoreOpening opening, Consumer<Boolean> done) {
         Log used = Objects.requireNonNull(logs.get(log.partition()));
-        boolean isObsolete = opening.isMarked(log) != opening.isMarked(used) && InterruptedMoves.covers(used, log);
-        dispose(
-                log,
-                isObsolete ? Disposal.DELETE : Disposal.setAside("the partition has a later log in " + used.dir()),
-                error -> done.accept(true));
+        if (opening.isMarked(log) == opening.isMarked(used) || !InterruptedMoves.covers(used, log)) {
+            dispose(
+                    log,
+                    Disposal.setAside("the partition has a later log in " + used.dir()),
+                    error -> done.accept(true));
+            return;
+        }
+        services.background().run(() -> InterruptedMoves.hasBytesOf(used, log), loop, (same, failure) -> {
+            Disposal kept = Disposal.setAside("its copy in " + used.dir()
+                    + (failure == null ? " has other bytes" : " cannot be compared: " + failure.getMessage()));
+            dispose(log, Boolean.TRUE.equals(same) ? Disposal.DELETE : kept, error -> done.accept(true));
+        });
     }
 
     private void removeMarkers(StoreOpening opening, Runnable done) {
