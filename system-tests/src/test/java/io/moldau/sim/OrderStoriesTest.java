@@ -408,4 +408,21 @@ class OrderStoriesTest {
         until(() -> objects() == 0, "an empty bucket");
         untilAll(log -> log.logStartOffset() == end, "the ordered start");
     }
+
+    @Test
+    void theCheckpointOfAnEarlierTopicIsNoOrder() {
+        plain("-1");
+        deleteRecords(60);
+        byte[] checkpoint = first.disk().bytes(OffsetCheckpoint.LOG_START_OFFSETS);
+        String id = String.valueOf(world.store().topicId(TOPIC));
+        world.operator().deleteTopic(TOPIC);
+        world.runFor(5_000);
+        world.operator().createTopic(TOPIC, 1, Map.of("retention.ms", "-1"));
+        write();
+        stopAll();
+        first.disk().put(OffsetCheckpoint.LOG_START_OFFSETS, checkpoint);
+        startAll();
+        assertQuietFrom(0);
+        assertThat(new String(checkpoint, UTF_8)).isEqualTo("0\n2\norders 0 60\norders@" + id + " 0 60\n");
+    }
 }

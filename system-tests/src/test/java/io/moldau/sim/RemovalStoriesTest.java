@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.maintenance.stray.StrayAlarm;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.client.SimWriter;
+import io.moldau.sim.disk.SimDisk;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -171,5 +173,18 @@ class RemovalStoriesTest {
         assertGoneFrom(3);
         world.broker(2).ensureRunning();
         assertGoneFrom(2);
+    }
+
+    @Test
+    void aKilledFollowerKeepsWhatTheLeadersOldDiskLacks() {
+        start("plain");
+        write(20);
+        SimDisk.Copy old = world.broker(1).disk().copy("");
+        write(40);
+        world.brokers().forEach(SimNode::kill);
+        world.broker(1).disk().restore(old);
+        world.broker(1).ensureRunning();
+        world.runFor(15_000);
+        assertKeptAtReturn(2, "-stray/");
     }
 }

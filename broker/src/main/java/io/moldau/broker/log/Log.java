@@ -101,9 +101,13 @@ public final class Log {
     public void assignTopicId(Uuid id) {
         context.requireWritable();
         topicId = id;
+        boolean wasTied = context.dir().logStartOffsets().release(context.partition());
         context.inBackground(
                 "writing the topic id of",
                 () -> {
+                    if (wasTied) {
+                        context.dir().logStartOffsets().writeIfChanged();
+                    }
                     PartitionMetadataFile.write(context.disk(), context.directory(), id);
                     return id;
                 },
@@ -396,6 +400,11 @@ public final class Log {
     /** The first record with the largest timestamp (KIP-734), or null if there is none. May wait for the disk. */
     public @Nullable TimestampedOffset offsetOfMaxTimestamp() {
         return reader.offsetOfMaxTimestamp();
+    }
+
+    /** Whether the batches from a local offset on show that one of them was acknowledged. May wait for the disk. */
+    public boolean showsAcknowledgement(long from) {
+        return Boolean.TRUE.equals(reader.search((all, cursor) -> ProducerWindows.isExceeded(all, cursor, from)));
     }
 
     /** Divides offsets into ranges: see {@link SegmentRange#split}. May wait for the disk. */

@@ -100,6 +100,7 @@ public final class LogLoader {
         if (hasId) {
             PartitionMetadataFile.createLazily(disk, directory, topicId);
         }
+        context.dir().logStartOffsets().claim(context.partition(), hasId ? topicId : null);
         var nothing = new Found(Set.of(), null, hasId ? topicId : null, LoadedTier.none(context));
         return new Log(context, config, load(context, config, LastShutdown.CLEAN, nothing));
     }
@@ -110,11 +111,12 @@ public final class LogLoader {
      * @param lastRun how the last run on the log directory ended
      */
     public Log open(LogContext context, TopicConfig config, LastShutdown lastRun) throws IOException {
+        Uuid topicId = shared(readTopicId(context));
+        context.dir().logStartOffsets().claim(context.partition(), topicId);
         var stale = new StaleFiles(context.disk(), context.directory(), recovery.cursor());
         LoadedTier tier = LoadedTier.read(context);
         Set<String> files = stale.clear(trustedOffsets(context, lastRun).from(tier.localOffset()));
         tier.deleteUploaded(files);
-        Uuid topicId = files.contains(PartitionMetadataFile.NAME) ? shared(readTopicId(context)) : null;
         return new Log(context, config, load(context, config, lastRun, new Found(files, stale, topicId, tier)));
     }
 

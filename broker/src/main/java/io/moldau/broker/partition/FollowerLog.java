@@ -148,7 +148,9 @@ public final class FollowerLog {
      */
     public boolean truncateToHighWatermark() {
         if (log.endOffset() > log.highWatermark()) {
-            truncateTo(log.highWatermark());
+            truncate(
+                    Proof.againstTruncation(log, log.highWatermark(), uncomparedEnd, uncleanEpoch),
+                    () -> log.truncateTo(log.highWatermark(), nowMs()));
         }
         return log.endOffset() <= log.highWatermark();
     }
@@ -263,7 +265,7 @@ public final class FollowerLog {
     /** Removes the records from {@code offset} on, where the leader's log ends or diverges. */
     public void truncateTo(long offset) {
         truncate(
-                Proof.againstTruncation(log, offset, uncomparedEnd, uncleanEpoch),
+                Proof.againstDivergence(log, offset, uncomparedEnd, uncleanEpoch),
                 () -> log.truncateTo(offset, nowMs()));
     }
 

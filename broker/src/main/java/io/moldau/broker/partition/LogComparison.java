@@ -201,7 +201,7 @@ final class LogComparison {
     }
 
     private void onParted(long offset) {
-        String objection = objectionToLosing(offset);
+        String objection = Proof.againstDivergence(log, offset, uncomparedEnd(), leader.uncleanEpoch());
         if (objection == null) {
             conclude();
         } else {
@@ -210,7 +210,11 @@ final class LogComparison {
     }
 
     private @Nullable String objectionToLosing(long offset) {
-        return Proof.againstTruncation(log, offset, log.dir().wasAbsent() ? log.endOffset() : 0, leader.uncleanEpoch());
+        return Proof.againstTruncation(log, offset, uncomparedEnd(), leader.uncleanEpoch());
+    }
+
+    private long uncomparedEnd() {
+        return log.dir().wasAbsent() ? log.endOffset() : 0;
     }
 
     /** Where compaction has left nothing to compare, the leader's epochs have to show that it has had the records. */

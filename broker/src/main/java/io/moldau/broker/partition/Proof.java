@@ -109,6 +109,20 @@ final class Proof {
         return null;
     }
 
+    /**
+     * Like {@link #againstTruncation}, where the leader is known to lack the records. A leader from the ISR may run on an
+     * old copy of its files, so the records' own evidence counts as well.
+     */
+    static @Nullable String againstDivergence(Log log, long offset, long uncomparedEnd, int uncleanEpoch) {
+        String objection = againstTruncation(log, offset, uncomparedEnd, uncleanEpoch);
+        long from = Math.max(offset, log.localStartOffset());
+        if (objection == null && from < log.endOffset() && log.showsAcknowledgement(from)) {
+            return "the leader lacks the records from offset %d to %d, and their sequences show that some are acknowledged"
+                    .formatted(from, log.endOffset() - 1);
+        }
+        return objection;
+    }
+
     /** Why a follower must not drop its records, which all lie below the start of the leader's log; or null. */
     static @Nullable String againstRestart(Log log) {
         return log.config().isUnconfirmed() && log.sizeInBytes() > 0

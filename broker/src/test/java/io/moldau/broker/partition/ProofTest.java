@@ -333,4 +333,17 @@ class ProofTest {
         assertThat(fixture.find(ZERO).highWatermark()).isEqualTo(3);
         assertThat(strays()).isEmpty();
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 6})
+    void aProducersSixthBatchShowsThatItsFirstWasAcknowledged(int batches) throws IOException {
+        fixture.follow(ZERO, TOPIC_ID, 4, BROKER, BOTH, BOTH);
+        for (int sequence = 0; sequence < batches; sequence++) {
+            fixture.append(ZERO, Batches.of(1, 1, 7, 0, sequence), 1, 0);
+            fixture.append(ZERO, Batches.of(1, 1, 8, 0, sequence), 1, 0);
+            fixture.append(ZERO, Batches.of(1, 1), 1, 0);
+        }
+        truncateTo(3);
+        assertThat(strays()).hasSize(batches == 6 ? 1 : 0);
+    }
 }

@@ -11,7 +11,9 @@ public enum FormerLoss {
     DELETES_ON_A_LATER_EPOCH(after("broker.partition.Proof#ofRemoval", "if ($_ == null) $_ = Disposal.DELETE;")),
 
     /** A follower truncates down to the high watermark of its checkpoint, also after an unclean election. */
-    TRUSTS_AN_OLD_HIGH_WATERMARK(before("broker.partition.Proof#againstTruncation", "$4 = -1;")),
+    TRUSTS_AN_OLD_HIGH_WATERMARK(
+            before("broker.partition.Proof#againstTruncation", "$4 = -1;"),
+            before("broker.log.ProducerWindows#isExceeded", "return false;")),
 
     /** The first segment counts as the ordered start. */
     TAKES_A_LOST_FILE_FOR_AN_ORDER(

@@ -2,6 +2,7 @@ package io.moldau.broker.log.checkpoint;
 
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.wire.Uuid;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,9 +36,18 @@ public final class OffsetCheckpoint {
 
     private static final Logger LOG = LoggerFactory.getLogger(OffsetCheckpoint.class);
 
+    /**
+     * Joins a topic's name and id in the second line of an entry. No topic has such a name, so Kafka and earlier releases
+     * ignore the line, and drop it with their next write.
+     */
+    private static final char ID_MARK = '@';
+
     private final Disk disk;
     private final String path;
     private final Map<String, Topic> topics = new ConcurrentHashMap<>();
+
+    /** The topic ids of the logs that have {@link #claim claimed} their entries. */
+    private final Map<TopicPartition, Uuid> owners = new ConcurrentHashMap<>();
 
     /** Counts the entries that have come or gone, and the count that the file shows. */
     private final AtomicLong regroupings = new AtomicLong();
@@ -61,7 +71,7 @@ public final class OffsetCheckpoint {
         private String lines = "";
         private int lineCount;
 
-        void format(String name) {
+        void format(String name, Map<TopicPartition, Uuid> owners) {
             if (changed.getAndSet(false)) {
                 var sorted = new TreeMap<>(offsets);
                 var text = new StringBuilder();
@@ -71,8 +81,17 @@ public final class OffsetCheckpoint {
                         .append(' ')
                         .append(offset.longValue())
                         .append('\n'));
-                lines = text.toString();
                 lineCount = sorted.size();
+                if (!owners.isEmpty()) {
+                    sorted.forEach((partition, offset) -> {
+                        Uuid id = owners.get(new TopicPartition(name, partition));
+                        if (id != null && offset > 0) {
+                            text.append(name + ID_MARK + id + ' ' + partition + ' ' + offset + '\n');
+                            lineCount++;
+                        }
+                    });
+                }
+                lines = text.toString();
             }
         }
     }
@@ -91,13 +110,67 @@ public final class OffsetCheckpoint {
     public static OffsetCheckpoint load(Disk disk, String path) throws IOException {
         var checkpoint = new OffsetCheckpoint(disk, path);
         try {
-            parse(path, WholeFile.readText(disk, path)).forEach(checkpoint::put);
+            parse(path, WholeFile.readText(disk, path)).forEach(checkpoint::take);
         } catch (FileNotFoundException firstStart) {
             LOG.debug("{} has no {} yet", disk.name(), path);
         } catch (MalformedFileException e) {
             LOG.warn("Ignoring a damaged checkpoint of {}: {}", disk.name(), e.getMessage());
         }
         return checkpoint;
+    }
+
+    private void take(TopicPartition line, long offset) {
+        int mark = line.topic().indexOf(ID_MARK);
+        if (mark < 0) {
+            put(line, offset);
+            return;
+        }
+        try {
+            owners.put(
+                    new TopicPartition(line.topic().substring(0, mark), line.partition()),
+                    Uuid.parse(line.topic().substring(mark + 1)));
+        } catch (IllegalArgumentException e) {
+            LOG.warn("Ignoring a damaged topic id in {} of {}: {}", path, disk.name(), e.getMessage());
+        }
+    }
+
+    /**
+     * Ties a partition's entry to the id of its topic, and removes one that was written for another id. Any thread, while
+     * no other changes that entry.
+     *
+     * @param topicId null if it is unknown, which changes nothing
+     */
+    public void claim(TopicPartition partition, @Nullable Uuid topicId) {
+        Uuid former = ownerOf(partition);
+        if (topicId == null || topicId.equals(former)) {
+            return;
+        }
+        if (former != null) {
+            LOG.warn("Ignoring {} in {} of {}: the entry is for the topic id {}", partition, path, disk.name(), former);
+            remove(partition);
+        }
+        owners.put(partition, topicId);
+        rewrite(partition);
+    }
+
+    /** Unties an entry whose log gets another topic id, and returns whether it was tied. Threads as in {@link #claim}. */
+    public boolean release(TopicPartition partition) {
+        boolean wasTied = owners.remove(partition) != null;
+        rewrite(partition);
+        return wasTied;
+    }
+
+    private void rewrite(TopicPartition partition) {
+        long offset = get(partition, 0);
+        if (offset > 0) {
+            put(partition, offset);
+            onChange(false);
+        }
+    }
+
+    /** The topic id to which a partition's entry is tied, or null. Any thread. */
+    public @Nullable Uuid ownerOf(TopicPartition partition) {
+        return owners.get(partition);
     }
 
     private static Map<TopicPartition, Long> parse(String path, String text) throws MalformedFileException {
@@ -167,6 +240,7 @@ public final class OffsetCheckpoint {
             });
             onChange(true);
         }
+        owners.remove(partition);
     }
 
     /** Removes the entries of all other partitions. Any thread. */
@@ -228,7 +302,7 @@ public final class OffsetCheckpoint {
         int count = 0;
         for (Map.Entry<String, Topic> each : new TreeMap<>(topics).entrySet()) {
             Topic topic = each.getValue();
-            topic.format(each.getKey());
+            topic.format(each.getKey(), owners);
             parts.add(topic.lines);
             count += topic.lineCount;
         }

@@ -131,6 +131,7 @@ public final class LogDir {
                 checkpoints().get(i).set(partition, offset);
             }
         }
+        logStartOffsets.claim(partition, from.logStartOffsets.ownerOf(partition));
     }
 
     /** Removes the checkpoint entries of a partition whose log is being deleted. */

@@ -47,6 +47,7 @@ final class StrayAdoption {
             TierFile.delete(disk, stray);
             start = Math.max(start, summary.startOffset());
         }
+        dir.logStartOffsets().claim(context.partition(), topicId);
         dir.logStartOffsets().set(context.partition(), start);
         // Recovery cuts a log at the first damage or unexpected gap, so it reads the last segment only.
         dir.recoveryPoints()
