@@ -186,6 +186,28 @@ class TierCloneStoriesTest {
     }
 
     @Test
+    void aLeaderThatNeedNotWaitKeepsItsEpochUntilTheContestEnds() {
+        original.operator().configure(TOPIC, "moldau.remote.leader.wait.enable", "false");
+        original.runUntil(original.operator()::isDone, LIMIT_MS, "the setting");
+        World restored = copy();
+        write(original, 10);
+        awaitOffload(original);
+        original.broker(1).kill();
+        original.invariants().suspend();
+        restored.broker(1).ensureRunning();
+        awaitAlarm(restored, true);
+        restored.runFor(10_000);
+
+        int epoch = restored.store().leaderEpoch(remote().partition());
+        restored.runFor(20_000);
+        assertThat(restored.store().leaderEpoch(remote().partition())).isEqualTo(epoch);
+
+        long end = remote().manifest().endOffset();
+        assertThat(own(restored, true).wasContested()).isTrue();
+        restored.runUntil(() -> restored.endOffset(TOPIC, 0) == end, LIMIT_MS, "a leader at the bucket's end");
+    }
+
+    @Test
     void restartsAndAnOldOrLostTokenContestNothing() {
         String key = original.bucket().keys(WriterFile.DIRECTORY).get(0);
         byte[] old = original.bucket().bytes(key);

@@ -153,10 +153,21 @@ public final class Resumption implements Duty {
         } else if (!continuity.isUnchecked()) {
             return null;
         } else if (foreign(known) == null && Lineage.isOutrun(replica.log(), known)) {
-            return raiseEpoch(epoch, known);
+            // No leader continues a contested manifest, so one that need not wait would step back again and again.
+            boolean wouldReturn = replica.manifests().contest() != null
+                    && !replica.log().config().settings().getBoolean(TopicTiering.LEADER_WAITS);
+            return wouldReturn ? requireUncontested() : raiseEpoch(epoch, known);
         }
         continuity.setUnchecked(false);
         return null;
+    }
+
+    /** Fails while the contest lasts, so that the duty is repeated after a pause. */
+    private CompletableFuture<Boolean> requireUncontested() {
+        return replica.manifests().read().thenCompose(manifest -> {
+            String contest = replica.manifests().contest();
+            return contest == null ? CompletableFuture.completedFuture(true) : refuse("is not continued: " + contest);
+        });
     }
 
     private CompletableFuture<Boolean> leadUntiered(PartitionState awaited) {
