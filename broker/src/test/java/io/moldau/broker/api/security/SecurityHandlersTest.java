@@ -83,7 +83,7 @@ class SecurityHandlersTest extends StoreFixture {
     @Test
     void listsTheQuotasThatMatchEveryComponent() {
         String user = "[user=al@ice] [producer_byte_rate=1000.0]";
-        String clientOfUser = "[user=al@ice, client-id=app] [request_percentage=12.5]";
+        String clientOfUser = "[client-id=app, user=al@ice] [request_percentage=12.5]";
         String anyClient = "[client-id=null] [consumer_byte_rate=2000.0]";
         String address = "[ip=127.0.0.1] [connection_creation_rate=3.0]";
 

@@ -49,6 +49,7 @@ class ApiKeyTest {
                         range(1060, 1062),
                         range(1070, 1070),
                         range(1080, 1082),
+                        range(1085, 1085),
                         range(1090, 1090),
                         range(1099, 1101),
                         range(1119, 1119))
