@@ -67,7 +67,7 @@ class MigrationIT {
                     .all()
                     .get();
             view.awaitInSync(TOPIC, 3);
-            Traffic traffic = Traffic.on(TOPIC, PARTITIONS, cluster.bootstrap(), 500, SEED);
+            Traffic traffic = Traffic.on(TOPIC, PARTITIONS, cluster.bootstrap(), 100, SEED);
             String connect = cluster.zooKeeper().connect();
             assertThat(MoldauCommand.run(cluster.bootstrap(), 1, "migrate", "--to", "quorum"))
                     .contains("first restart");

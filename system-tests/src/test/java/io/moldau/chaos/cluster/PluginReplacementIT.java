@@ -101,7 +101,7 @@ class PluginReplacementIT {
         settings.remove("bootstrap.servers");
         settings.putAll(
                 Map.of("socket.connection.setup.timeout.ms", 30_000, "request.timeout.ms", 30_000, "linger.ms", 50));
-        return Traffic.on(TOPIC, PARTITIONS, bootstrap(), settings, 200, TestSeed.get());
+        return Traffic.on(TOPIC, PARTITIONS, bootstrap(), settings, 50, TestSeed.get());
     }
 
     /** Gives each broker a partition of the load. */

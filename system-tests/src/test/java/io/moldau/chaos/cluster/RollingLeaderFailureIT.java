@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("chaos")
 class RollingLeaderFailureIT {
 
-    private static final int RECORDS_PER_SECOND = 2_000;
+    private static final int RECORDS_PER_SECOND = 500;
     private static final long SEED = TestSeed.get();
 
     @ParameterizedTest

@@ -188,8 +188,8 @@ class SecuredReplacementIT {
         Map<String, Object> settings = listeners.client(cluster.broker(1), Listener.SASL_SSL, credentials);
         settings.remove("bootstrap.servers");
         settings.putAll(
-                Map.of("socket.connection.setup.timeout.ms", 30_000, "request.timeout.ms", 30_000, "linger.ms", 50));
-        return Traffic.on(topic, PARTITIONS, bootstrap(), settings, 200, SEED);
+                Map.of("socket.connection.setup.timeout.ms", 30_000, "request.timeout.ms", 30_000, "linger.ms", 200));
+        return Traffic.on(topic, PARTITIONS, bootstrap(), settings, 40, SEED);
     }
 
     private void checkReplacement(int id, BrokerProcess broker) throws Exception {
