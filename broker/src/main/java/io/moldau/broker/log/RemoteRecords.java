@@ -57,6 +57,9 @@ public interface RemoteRecords {
     @Nullable
     String obstacle();
 
+    /** Whether the {@link #obstacle} is an object that is missing or wrong, in a store that answers. */
+    boolean suspectsLoss();
+
     /** The first record with at least this timestamp; null if there is none below the local start offset. */
     CompletableFuture<@Nullable TimestampedOffset> offsetForTimestamp(long timestamp);
 

@@ -131,6 +131,11 @@ public final class TieredReplica implements RemoteLog {
         return List.copyOf(failures.values());
     }
 
+    /** Whether readers wait for an object that is missing or wrong. */
+    public boolean readersSuspectLoss() {
+        return reader != null && reader.suspectsLoss();
+    }
+
     /** What keeps readers waiting at present, or null. It is tried again whenever they ask. */
     public @Nullable Failure readFailure() {
         String reason = reader == null ? null : reader.obstacle();

@@ -301,6 +301,11 @@ class SharePartitionTest {
         }
 
         @Override
+        public boolean suspectsLoss() {
+            return false;
+        }
+
+        @Override
         public String obstacle() {
             throw new UnsupportedOperationException();
         }

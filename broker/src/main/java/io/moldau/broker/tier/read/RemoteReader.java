@@ -52,7 +52,7 @@ final class RemoteReader implements RemoteRecords {
     private static final long OBSTACLE_MS = 45_000;
 
     /** The last failure to get an offset, at a time on the monotonic clock. */
-    private record Obstacle(long offset, String reason, long atMs) {}
+    private record Obstacle(long offset, String reason, long atMs, boolean isOfObjects) {}
 
     /** An offset that readers wait for. */
     private static final class Miss {
@@ -168,7 +168,7 @@ final class RemoteReader implements RemoteRecords {
         }
         ApiException reason = note(error);
         obstacle = new Obstacle(
-                offset, String.valueOf(reason.getMessage()), ports.clock().monotonicMs());
+                offset, String.valueOf(reason.getMessage()), ports.clock().monotonicMs(), isOfObjects(causeOf(error)));
         boolean isDamage = reason.error() == ErrorCode.CORRUPT_MESSAGE;
         long pauseMs = new Backoff(RETRY_MS, MAX_RETRY_MS, ports.random()).delayMs(++failures);
         loop.schedule(pauseMs, () -> end(offset, miss));
@@ -220,6 +220,19 @@ final class RemoteReader implements RemoteRecords {
                         && ports.clock().monotonicMs() - obstacle.atMs() < OBSTACLE_MS
                 ? obstacle.reason()
                 : null;
+    }
+
+    @Override
+    public boolean suspectsLoss() {
+        return obstacle != null && obstacle.isOfObjects() && obstacle() != null;
+    }
+
+    /** Any other {@link IOException} is a failure of the store, and says nothing about its objects. */
+    private static boolean isOfObjects(Throwable cause) {
+        return !(cause instanceof IOException)
+                || cause instanceof DamagedObjectException
+                || cause instanceof FileNotFoundException
+                || cause instanceof EOFException;
     }
 
     /** Loads the first chunk that ends after an offset. */

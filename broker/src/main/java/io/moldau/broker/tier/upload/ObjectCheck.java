@@ -69,7 +69,7 @@ final class ObjectCheck implements Duty, RemoteCopy {
 
     @Override
     public @Nullable CompletableFuture<?> step() {
-        boolean fails = replica.readFailure() != null;
+        boolean fails = replica.readersSuspectLoss();
         requested |= fails && !readersFail;
         readersFail = fails;
         return requested ? turn.take(0, () -> check().thenCompose(ObjectCheck::requireRepaired)) : null;
