@@ -18,6 +18,7 @@ import io.moldau.protocol.record.BatchFilter;
 import io.moldau.protocol.record.Codecs;
 import io.moldau.protocol.record.Compression;
 import io.moldau.protocol.record.CompressionType;
+import io.moldau.protocol.record.InvalidBatchException;
 import io.moldau.protocol.record.LogRecord;
 import io.moldau.protocol.record.MemoryRecords;
 import io.moldau.protocol.record.RecordBatch;
@@ -167,6 +168,8 @@ public final class SimOldClient {
                 }
                 reader.read(batches.batch()).forEachRemaining(this::take);
             }
+        } catch (InvalidBatchException e) {
+            throw Rule.CONVERTED_UNCHANGED.broken(partition, "the messages cannot be read: " + e.getMessage());
         }
     }
 
