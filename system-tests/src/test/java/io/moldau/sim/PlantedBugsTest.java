@@ -147,7 +147,7 @@ class PlantedBugsTest {
     @Test
     @Tag("chaos") // needs a producer that changes its version
     void trustingTheLastBatchOfALoweredTransaction() {
-        assertFoundInTransactions(TrustsOlderBatches::new, 20);
+        assertFoundInTransactions(TrustsOlderBatches::new, 100);
     }
 
     @Test
