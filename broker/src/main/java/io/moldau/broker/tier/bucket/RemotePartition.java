@@ -110,7 +110,12 @@ public record RemotePartition(Bucket bucket, String directory) {
     }
 
     public CompletableFuture<List<RemoteSegment>> segmentsOf(ManifestPage page) {
-        String key = key(page.name());
+        return segmentsOfPage(page.name());
+    }
+
+    /** Reads a page by its name in this directory. */
+    public CompletableFuture<List<RemoteSegment>> segmentsOfPage(String name) {
+        String key = key(name);
         return read(key)
                 .thenApply(bytes -> BucketJson.read(key, bytes, ManifestPage.Content.class, Manifest.VERSION)
                         .segments());

@@ -14,6 +14,7 @@ import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.RemotePartition;
 import io.moldau.broker.tier.upload.Lineage;
 import io.moldau.broker.tier.upload.Orphans;
+import io.moldau.broker.tier.upload.Salvage;
 import io.moldau.config.RemoteConfig;
 import io.moldau.config.TopicTiering;
 import io.moldau.protocol.api.ErrorCode;
@@ -90,7 +91,7 @@ public final class Release implements Duty {
             return null;
         }
         CompletableFuture<@Nullable Manifest> current =
-                waits > 0 ? completedFuture(manifests.known()) : manifests.read();
+                waits > 0 ? completedFuture(manifests.known()) : Salvage.readForRelease(replica);
         return current.thenCompose(this::release).whenComplete((done, error) -> {
             if (error != null) {
                 waits = 0;

@@ -51,4 +51,8 @@ final class ObjectNames {
                         .orElse(-1)
                 : -1;
     }
+
+    static boolean isPage(String name) {
+        return name.startsWith("page") && name.endsWith(".json") && generationOf(name) >= 0;
+    }
 }

@@ -30,6 +30,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,13 +53,18 @@ public final class Salvage {
     private final RemotePartition objects;
     private final Log log;
     private final Manifest basis;
+    private final boolean releases;
     private final List<History> pieces = new ArrayList<>();
     private Map<String, ObjectStore.Entry> present = Map.of();
+
+    /** The names of the segments in the pages of later manifests. Each stray has such a page. */
+    private final Set<String> maybeStrays = new HashSet<>();
 
     /** Whether an object belongs to a later manifest. */
     private boolean isOld;
 
-    private Salvage(TieredReplica replica, @Nullable Manifest found) {
+    private Salvage(TieredReplica replica, @Nullable Manifest found, boolean releases) {
+        this.releases = releases;
         this.replica = replica;
         this.objects = replica.objects();
         this.log = replica.log();
@@ -72,10 +78,22 @@ public final class Salvage {
      * @return null if the bucket has neither a manifest nor records
      */
     public static CompletableFuture<@Nullable Manifest> read(TieredReplica replica) {
+        return read(replica, false);
+    }
+
+    /**
+     * Like {@link #read}, for a leader that has all its records on its disk and is about to delete the listed segments. A
+     * rebuilt manifest lists no former stray with other records.
+     */
+    public static CompletableFuture<@Nullable Manifest> readForRelease(TieredReplica replica) {
+        return read(replica, true);
+    }
+
+    private static CompletableFuture<@Nullable Manifest> read(TieredReplica replica, boolean releases) {
         ManifestKeeper manifests = replica.manifests();
         return manifests
                 .read()
-                .thenCompose(found -> new Salvage(replica, found).run())
+                .thenCompose(found -> new Salvage(replica, found, releases).run())
                 .thenCompose(changed -> changed ? manifests.read() : completedFuture(manifests.known()));
     }
 
@@ -134,7 +152,8 @@ public final class Salvage {
                     present = entries;
                     return collect();
                 })
-                .thenCompose(collected -> rebuild(stored == null ? ObjectStore.ABSENT : stored.version()));
+                .thenCompose(collected -> findForeign())
+                .thenCompose(foreign -> rebuild(foreign, stored == null ? ObjectStore.ABSENT : stored.version()));
     }
 
     private List<Manifest.SetAside> keptAside() {
@@ -169,6 +188,12 @@ public final class Salvage {
                     CompletableFuture<?> last = completedFuture(true);
                     for (String name : unknown) {
                         last = last.thenCompose(before -> describe(name)).thenAccept(pieces::add);
+                    }
+                    for (String name : present.keySet()) {
+                        if (ObjectNames.isPage(name) && !ObjectNames.isDecidedBy(basis, name)) {
+                            last = last.thenCompose(before -> objects.segmentsOfPage(name))
+                                    .thenAccept(all -> all.forEach(each -> maybeStrays.add(each.name())));
+                        }
                     }
                     return last;
                 });
@@ -221,9 +246,44 @@ public final class Salvage {
         return last.thenApply(read -> segment.withChecksumsOf(small));
     }
 
-    private CompletableFuture<Boolean> rebuild(String version) {
-        long ordered = Math.max(basis.startOffset(), log.orderedStartOffset());
-        pieces.removeIf(each -> each.endOffset() <= ordered);
+    private long orderedStart() {
+        return Math.max(basis.startOffset(), log.orderedStartOffset());
+    }
+
+    /** The pieces that are no part of the partition, and that no order covers: the start does not apply to strays. */
+    private CompletableFuture<Set<History>> findForeign() {
+        Set<History> foreign = new LinkedHashSet<>();
+        CompletableFuture<?> last = completedFuture(true);
+        for (History piece : pieces) {
+            String name = piece.segments().get(0).name();
+            if (maybeStrays.contains(name) && present.containsKey(name + SegmentFiles.LOG)) {
+                last = last.thenCompose(before ->
+                                releases ? LocalBytes.hasAll(replica, piece.segments()) : completedFuture(true))
+                        .thenAccept(mayBeOwn -> {
+                            if (!mayBeOwn || piece.endOffset() <= orderedStart()) {
+                                foreign.add(piece);
+                            }
+                        });
+            }
+        }
+        return last.thenApply(compared -> foreign);
+    }
+
+    /** An empty log would start behind the gap, and a returning replica would delete the only copy of what is missing. */
+    private LostRecordsException gapBefore(long start, List<History> histories) {
+        long from = histories.stream()
+                .mapToLong(History::endOffset)
+                .filter(end -> end < start)
+                .max()
+                .orElse(start - 1);
+        return new LostRecordsException("the manifest is not rebuilt for an empty log while " + objects.directory()
+                + " lacks " + new OffsetRange(from, start)
+                + ". Put their objects back, let a replica with records lead, or move the earlier objects away");
+    }
+
+    private CompletableFuture<Boolean> rebuild(Set<History> foreign, String version) {
+        long ordered = orderedStart();
+        pieces.removeIf(each -> each.endOffset() <= ordered || foreign.contains(each));
         List<History> histories = History.join(pieces, log.epochs().entries());
         // Replicas take a manifest's start for an order, so it passes no record that the log has.
         long lowest = histories.stream().mapToLong(History::baseOffset).min().orElse(ordered);
@@ -241,6 +301,10 @@ public final class Salvage {
             // Records are lost with the page. The manifest still serves those after them.
             return completedFuture(false);
         }
+        if (start > Math.max(ordered, lowest)) {
+            return failedFuture(gapBefore(start, histories));
+        }
+        histories.addAll(History.join(List.copyOf(foreign), List.of()));
         int epoch = histories.stream()
                 .flatMap(each -> each.epochs().stream())
                 .mapToInt(EpochStart::epoch)

@@ -4,6 +4,7 @@ import static io.moldau.broker.tier.upload.TieredBroker.DIRECTORY;
 import static io.moldau.broker.tier.upload.TieredBroker.MANIFEST;
 import static io.moldau.broker.tier.upload.TieredBroker.PASS_MS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.log.Batches;
 import io.moldau.broker.log.Log;
@@ -168,5 +169,74 @@ class LostObjectsTest {
         leader.run(log -> log.advanceLogStartOffset(4));
         timeline.advance(3 * PASS_MS);
         assertThat(leader.remote()).isEqualTo(last);
+    }
+
+    @Test
+    void anEmptyLogTakesNoGapForAnOrderedStart() {
+        leader.segments(2, 2, 2);
+        leader.follow(1);
+        String key = DIRECTORY + leader.remoteSegments().get(1).name() + ".log";
+        byte[] object = bucket.bytes(key);
+        bucket.remove(key);
+        bucket.remove(MANIFEST);
+
+        var refused = other.replica().submit(() -> Salvage.read(other.replica()));
+        timeline.advance(PASS_MS);
+
+        assertThat(bucket.keys()).doesNotContain(MANIFEST);
+        assertThatThrownBy(() -> refused.getNow(null)).hasMessageContaining("offsets 2 to 3");
+
+        bucket.put(key, object);
+        var rebuilt = other.replica().submit(() -> Salvage.read(other.replica()));
+        timeline.advance(PASS_MS);
+
+        assertThat(rebuilt).isCompleted();
+        assertThat(other.remote()).isEqualTo(leader.local(0, 6));
+    }
+
+    /** The other broker leads with other records, and sets the only uploaded segment aside. */
+    private RemoteSegment stray() {
+        leader.segments(2);
+        RemoteSegment stray = leader.remoteSegments().get(0);
+        leader.follow(1);
+        other.inForce = false;
+        other.lead(1).append(3);
+        other.inForce = true;
+        timeline.advance(3 * PASS_MS);
+        assertIsSetAside(stray);
+        return stray;
+    }
+
+    private void assertIsSetAside(RemoteSegment stray) {
+        assertThat(other.manifest().setAside())
+                .flatMap(each -> other.segmentsOf(each.page()))
+                .map(RemoteSegment::name)
+                .containsExactly(stray.name());
+        other.assertNoOrphans();
+    }
+
+    @Test
+    void aStrayBelowTheOrderedStartSurvivesALostManifest() {
+        RemoteSegment stray = stray();
+        other.segments(1, 2);
+        other.run(log -> log.advanceLogStartOffset(4));
+        timeline.advance(3 * PASS_MS);
+        bucket.remove(MANIFEST);
+
+        other.lead(2);
+        timeline.advance(3 * PASS_MS);
+
+        assertIsSetAside(stray);
+        assertThat(other.remoteOffsets()).containsExactly("4-6");
+    }
+
+    @Test
+    void aStraySurvivesALostManifestWhenTieringEnds() {
+        RemoteSegment stray = stray();
+        bucket.remove(MANIFEST);
+
+        other.release();
+
+        assertIsSetAside(stray);
     }
 }

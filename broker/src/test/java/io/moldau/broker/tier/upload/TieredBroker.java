@@ -20,6 +20,7 @@ import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.ManifestPage;
 import io.moldau.broker.tier.bucket.RemotePartition;
 import io.moldau.broker.tier.bucket.RemoteSegment;
+import io.moldau.broker.tier.recall.Release;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.RemoteConfig;
 import io.moldau.config.TopicConfig;
@@ -196,6 +197,14 @@ final class TieredBroker {
             offset = new RecordBatch().wrapStored(batch, 0).nextOffset();
         }
         return all.toByteArray();
+    }
+
+    /** Turns tiering off, and deletes the objects. It cannot ask replicas, so the manifest must list no segment. */
+    void release() {
+        set(TopicTiering.ENABLE, false);
+        var released = replica().submit(() -> new Release(replica(), null).step());
+        timeline.advance(PASS_MS);
+        assertThat(released).isCompleted();
     }
 
     List<String> failures() {
