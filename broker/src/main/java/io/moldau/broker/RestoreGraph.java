@@ -12,6 +12,7 @@ import io.moldau.broker.tier.bucket.Bucket;
 import io.moldau.broker.tier.bucket.BucketUse;
 import io.moldau.broker.tier.restore.ClusterState;
 import io.moldau.broker.tier.restore.Descriptions;
+import io.moldau.broker.tier.restore.ForgottenTopics;
 import io.moldau.broker.tier.restore.RemoteTopics;
 import io.moldau.broker.tier.restore.TopicFiles;
 import io.moldau.broker.tier.writer.WriterGuard;
@@ -38,6 +39,14 @@ record RestoreGraph(List<ApiHandler<?>> handlers) implements Part {
         BrokerPorts ports = broker.ports();
         BooleanSupplier inForce = () -> features.inForce().level(Feature.REMOTE) > 0;
         RemoteTopics topics = guard == null ? null : new RemoteTopics(new Bucket(guard.guardedStore(), broker.loop()));
+        var cluster = new RestoringCluster(
+                broker.clusterId(),
+                broker.configs().broker(),
+                inForce,
+                control.controller(),
+                control.topicPolicy(),
+                broker.metadata(),
+                new BucketUse(ports.store(), broker.loop()));
         if (topics != null) {
             Descriptions.keep(
                     topics.bucket(),
@@ -55,16 +64,9 @@ record RestoreGraph(List<ApiHandler<?>> handlers) implements Part {
                             && control.controller().image().isPresent()
                             && broker.image().controllerId() == broker.id()
                             && inForce.getAsBoolean(),
+                    new ForgottenTopics(topics, cluster, ports.alarms()),
                     ports.alarms());
         }
-        var cluster = new RestoringCluster(
-                broker.clusterId(),
-                broker.configs().broker(),
-                inForce,
-                control.controller(),
-                control.topicPolicy(),
-                broker.metadata(),
-                new BucketUse(ports.store(), broker.loop()));
         return new RestoreGraph(List.of(
                 new DescribeRemoteTopicsHandler(topics),
                 new DescribeRemoteClusterHandler(topics),

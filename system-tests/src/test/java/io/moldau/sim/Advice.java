@@ -14,13 +14,22 @@ final class Advice {
     private static final Pattern COMMAND = Pattern.compile("moldau( [a-z]+){1,2}");
 
     private static final Map<String, OperatorStep> STEPS = Map.of(
-            "moldau partition elect", OperatorStep.ELECT_UNCLEAN,
-            "moldau partition reassign", OperatorStep.REASSIGN,
-            "moldau recover", OperatorStep.RECOVER,
-            "moldau recover confirm", OperatorStep.CONFIRM,
-            "moldau log adopt", OperatorStep.ADOPT,
-            "moldau remote own", OperatorStep.OWN_BUCKET,
-            "moldau config set", OperatorStep.LOWER_MINIMUM);
+            "moldau partition elect",
+            OperatorStep.ELECT_UNCLEAN,
+            "moldau partition reassign",
+            OperatorStep.REASSIGN,
+            "moldau recover",
+            OperatorStep.RECOVER,
+            "moldau recover confirm",
+            OperatorStep.CONFIRM,
+            "moldau log adopt",
+            OperatorStep.ADOPT,
+            "moldau remote own",
+            OperatorStep.OWN_BUCKET,
+            "moldau remote restore",
+            OperatorStep.RESTORE_TOPIC,
+            "moldau config set",
+            OperatorStep.LOWER_MINIMUM);
 
     /** These only read, or are the user's order to delete. */
     private static final List<String> WITHOUT_STEP = List.of(

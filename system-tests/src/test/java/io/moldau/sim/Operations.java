@@ -424,6 +424,10 @@ final class Operations {
         commands.ask(admin -> admin.remote().own(traces.contains("clone") != rightly));
     }
 
+    void restoreTopic() {
+        commands.restore(ID.topic());
+    }
+
     void leadWithoutBucket() {
         configure(TopicTiering.LEADER_WAITS, "false");
     }

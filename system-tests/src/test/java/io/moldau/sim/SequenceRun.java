@@ -16,9 +16,14 @@ final class SequenceRun implements Run {
     /** The operator runs {@code cluster health} after so many steps at most, and after drawn ones. */
     private static final int ADVISED_STEPS = 2;
 
+    /** The names of the steps that are neither enumerated nor drawn. */
+    private static final List<String> LEFT_OUT =
+            List.of(System.getProperty("sim.steps.without", "").split(",", -1));
+
     /** In the order of their harm. */
     private static final List<OperatorStep> WAYS_TO_A_LEADER = List.of(
             OperatorStep.RECOVER,
+            OperatorStep.RESTORE_TOPIC,
             OperatorStep.ELECT_UNCLEAN,
             OperatorStep.GIVE_UP_VOLUME,
             OperatorStep.LEAD_WITHOUT_BUCKET);
@@ -77,7 +82,7 @@ final class SequenceRun implements Run {
     /** The steps that apply now. */
     List<OperatorStep> next() {
         return Stream.of(OperatorStep.values())
-                .filter(step -> step.appliesTo(operations))
+                .filter(step -> !LEFT_OUT.contains(step.name()) && step.appliesTo(operations))
                 .toList();
     }
 

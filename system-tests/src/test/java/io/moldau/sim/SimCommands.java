@@ -12,6 +12,7 @@ import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.cli.log.LogAdopt;
 import io.moldau.cli.recover.RecoverConfirm;
+import io.moldau.cli.remote.RemoteRestore;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.report.health.HealthReport;
 import java.io.ByteArrayOutputStream;
@@ -98,6 +99,11 @@ final class SimCommands {
     /** {@code moldau recover confirm --all --execute}; returns what it prints. */
     String confirm() {
         return run(console -> new RecoverConfirm(console, settings -> admin(), this::now), "--all", "--execute");
+    }
+
+    /** {@code moldau remote restore}. */
+    void restore(String topic) {
+        run(console -> new RemoteRestore(console, settings -> admin()), topic);
     }
 
     String run(Function<Console, AdminCommand> create, String... arguments) {

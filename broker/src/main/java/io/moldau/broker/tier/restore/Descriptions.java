@@ -36,6 +36,7 @@ public final class Descriptions {
     private final ClusterState state;
     private final Supplier<RemoteConfig> config;
     private final BooleanSupplier isInCharge;
+    private final ForgottenTopics forgotten;
     private final Alarms alarms;
 
     /** What the files of the tiered topics say, as far as they exist and are this cluster's. */
@@ -53,8 +54,9 @@ public final class Descriptions {
             ClusterState state,
             Supplier<RemoteConfig> config,
             BooleanSupplier isInCharge,
+            ForgottenTopics forgotten,
             Alarms alarms) {
-        new Descriptions(bucket, state, config, isInCharge, alarms).schedule();
+        new Descriptions(bucket, state, config, isInCharge, forgotten, alarms).schedule();
     }
 
     private Descriptions(
@@ -62,11 +64,13 @@ public final class Descriptions {
             ClusterState state,
             Supplier<RemoteConfig> config,
             BooleanSupplier isInCharge,
+            ForgottenTopics forgotten,
             Alarms alarms) {
         this.bucket = bucket;
         this.state = state;
         this.config = config;
         this.isInCharge = isInCharge;
+        this.forgotten = forgotten;
         this.alarms = alarms;
     }
 
@@ -86,6 +90,7 @@ public final class Descriptions {
             saved = null;
             dueMs = Long.MIN_VALUE;
             alarms.clear(ALARM);
+            forgotten.reset();
             schedule();
             return;
         }
@@ -93,6 +98,7 @@ public final class Descriptions {
         var unused = CompletableFuture.completedFuture(true)
                 .thenCompose(begun -> writeTopics(problems))
                 .thenCompose(topics -> writeCluster())
+                .thenCompose(cluster -> forgotten.check())
                 .whenComplete((done, error) -> {
                     if (error != null) {
                         problems.add(problem(error));

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -86,13 +87,16 @@ public record RemoteTopics(Bucket bucket) {
 
     /** Describes these {@link #directories}. One that cannot be read has the state "unreadable". */
     public CompletableFuture<List<RemoteTopicState>> describe(List<String> directories) {
-        return Steps.each(directories, directory -> {
-            Matcher parts = DIRECTORY.matcher(directory);
-            if (!parts.matches()) {
-                throw new ApiException(ErrorCode.INVALID_REQUEST, "a topic's directory is its name, a dash and its id");
-            }
-            return describe(parts.group(1), Uuid.parse(parts.group(2)));
-        });
+        return Steps.each(directories, directory -> withTopicOf(directory, this::describe));
+    }
+
+    /** Passes on the name and the id of the topic of one of the {@link #directories}. */
+    static <T> T withTopicOf(String directory, BiFunction<String, Uuid, T> action) {
+        Matcher parts = DIRECTORY.matcher(directory);
+        if (!parts.matches()) {
+            throw new ApiException(ErrorCode.INVALID_REQUEST, "a topic's directory is its name, a dash and its id");
+        }
+        return action.apply(parts.group(1), Uuid.parse(parts.group(2)));
     }
 
     private CompletableFuture<RemoteTopicState> describe(String topic, Uuid id) {
