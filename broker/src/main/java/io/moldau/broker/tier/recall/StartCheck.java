@@ -10,10 +10,12 @@ import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.tier.Duty;
 import io.moldau.broker.tier.TieredReplica;
 import io.moldau.broker.tier.bucket.BucketUse;
+import io.moldau.broker.tier.bucket.LostRecordsException;
 import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.upload.Lineage;
 import io.moldau.broker.tier.upload.Salvage;
 import io.moldau.config.RemoteConfig;
+import io.moldau.config.TopicTiering;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -77,6 +79,12 @@ public final class StartCheck implements Duty {
         return log.orderedStartOffset() == log.logStartOffset();
     }
 
+    private boolean wouldUpload() {
+        return replica.manifests().leaderEpoch() >= 0
+                && TopicTiering.of(log.config()).enabled()
+                && !replica.partition().continuity().isAdopted();
+    }
+
     private boolean mayChange() {
         return !replica.hasEnded()
                 && !log.integrity().context().isClosed()
@@ -98,7 +106,13 @@ public final class StartCheck implements Duty {
         log.advanceLogStartOffset(Math.min(manifest.startOffset(), log.logStartOffset()));
         OffsetRange missing = log.head().missing();
         long from = isOrdered() && missing != null ? missing.start() : log.orderedStartOffset();
-        if ((isOrdered() && missing == null)
+        if (!isOrdered() && missing == null && manifest.endOffset() <= from && wouldUpload()) {
+            // Nothing else shows this loss, and no upload can continue the manifest.
+            return failedFuture(new LostRecordsException(
+                    replica.ports().store().name() + " lacks " + new OffsetRange(from, log.logStartOffset())
+                            + ", which no order has deleted. If no copy exists, delete the records before offset "
+                            + log.logStartOffset()));
+        } else if ((isOrdered() && missing == null)
                 || manifest.startOffset() > log.logStartOffset()
                 || manifest.endOffset() <= from) {
             return settle();

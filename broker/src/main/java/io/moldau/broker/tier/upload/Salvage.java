@@ -287,11 +287,13 @@ public final class Salvage {
         List<History> histories = History.join(pieces, log.epochs().entries());
         // Replicas take a manifest's start for an order, so it passes no record that the log has.
         long lowest = histories.stream().mapToLong(History::baseOffset).min().orElse(ordered);
+        // A start without an order may hide a loss.
+        boolean isChosen = releases || replica.partition().continuity().isAdopted();
         long start = Math.max(
                 ordered,
                 log.endOffset() == 0 && !histories.isEmpty()
                         ? histories.get(0).baseOffset()
-                        : Math.min(lowest, log.logStartOffset()));
+                        : Math.min(lowest, isChosen ? log.logStartOffset() : ordered));
         History main = histories.stream()
                 .filter(each -> each.baseOffset() <= start)
                 .findFirst()
