@@ -8,6 +8,7 @@ import io.moldau.admin.StoredLog;
 import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.broker.maintenance.recover.RecoveryException;
+import io.moldau.broker.tier.restore.ForgottenTopics;
 import io.moldau.broker.tier.writer.WriterGuard;
 import io.moldau.chaos.history.Value;
 import io.moldau.config.TopicTiering;
@@ -239,6 +240,9 @@ final class Operations {
     // The store
 
     void loseStore() {
+        if (world.brokers().stream().allMatch(node -> node.disk().paths().isEmpty())) {
+            traces.add("new cluster");
+        }
         writeOff();
         world.brokers().forEach(SimNode::hold);
         world.storeMistakes().restore(new MemoryTree(new SimClock(world.timeline())).backUp());
@@ -424,8 +428,17 @@ final class Operations {
         commands.ask(admin -> admin.remote().own(traces.contains("clone") != rightly));
     }
 
+    /** Brokers without any file or metadata found another cluster. The manual, not health, then advises the restore. */
+    boolean canRestoreTopic() {
+        return cluster.hasAlarm(ForgottenTopics.ALARM)
+                || (traces.contains("new cluster")
+                        && isTiered()
+                        && cluster.replicas().isEmpty()
+                        && !isAnyDown());
+    }
+
     void restoreTopic() {
-        commands.restore(ID.topic());
+        commands.restore(ID.topic(), traces.contains("new cluster"));
     }
 
     void leadWithoutBucket() {

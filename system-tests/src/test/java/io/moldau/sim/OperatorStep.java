@@ -3,7 +3,6 @@ package io.moldau.sim;
 import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
 import io.moldau.broker.log.checkpoint.TierFile;
 import io.moldau.broker.tier.bucket.RemotePartition;
-import io.moldau.broker.tier.restore.ForgottenTopics;
 import io.moldau.broker.tier.restore.Resumption;
 import java.util.List;
 import java.util.function.Consumer;
@@ -59,7 +58,7 @@ enum OperatorStep {
     ADOPT(true, Operations::canAdopt, Operations::adopt),
     /** With {@code --from-backup}, unless a clone has run. */
     OWN_BUCKET(true, Operations::isContested, on -> on.ownBucket(true)),
-    RESTORE_TOPIC(true, on -> on.cluster().hasAlarm(ForgottenTopics.ALARM), Operations::restoreTopic),
+    RESTORE_TOPIC(true, Operations::canRestoreTopic, Operations::restoreTopic),
     LEAD_WITHOUT_BUCKET(true, on -> on.cluster().hasAlarm(Resumption.ALARM), Operations::leadWithoutBucket),
     /** A broker no longer waits for the volume of a directory that was empty. */
     GIVE_UP_VOLUME(true, on -> !on.awaitingVolumes().isEmpty(), Operations::giveUpVolumes),

@@ -204,7 +204,8 @@ final class SequenceRules {
     }
 
     private boolean isAlarmed() {
-        return isOffline
+        // Health does not call a partition offline that the store lacks.
+        return (isOffline && !cluster.replicas().isEmpty())
                 || cluster.isUnconfirmed()
                 || cluster.running().stream()
                         .anyMatch(node -> !node.alarms().raised().isEmpty());

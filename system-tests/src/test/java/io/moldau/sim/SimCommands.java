@@ -102,8 +102,8 @@ final class SimCommands {
     }
 
     /** {@code moldau remote restore}. */
-    void restore(String topic) {
-        run(console -> new RemoteRestore(console, settings -> admin()), topic);
+    void restore(String topic, boolean takesOver) {
+        run(console -> new RemoteRestore(console, settings -> admin()), topic, "--take-over=" + takesOver);
     }
 
     String run(Function<Console, AdminCommand> create, String... arguments) {
