@@ -16,9 +16,9 @@ final class SequenceRun implements Run {
     /** The operator runs {@code cluster health} after so many steps at most, and after drawn ones. */
     private static final int ADVISED_STEPS = 2;
 
-    /** The names of the steps that are neither enumerated nor drawn. */
+    /** The endings of the names of sequences that are neither enumerated nor drawn. */
     private static final List<String> LEFT_OUT =
-            List.of(System.getProperty("sim.steps.without", "").split(",", -1));
+            List.of(System.getProperty("sim.steps.without", "").split("\\+", -1));
 
     /** In the order of their harm. */
     private static final List<OperatorStep> WAYS_TO_A_LEADER = List.of(
@@ -82,8 +82,13 @@ final class SequenceRun implements Run {
     /** The steps that apply now. */
     List<OperatorStep> next() {
         return Stream.of(OperatorStep.values())
-                .filter(step -> !LEFT_OUT.contains(step.name()) && step.appliesTo(operations))
+                .filter(step -> step.appliesTo(operations) && !isLeftOut(sequence.then(step)))
                 .toList();
+    }
+
+    private static boolean isLeftOut(StepSequence longer) {
+        return LEFT_OUT.stream()
+                .anyMatch(ending -> !ending.isEmpty() && longer.toString().endsWith(ending));
     }
 
     /** The present {@link Situation}. */
