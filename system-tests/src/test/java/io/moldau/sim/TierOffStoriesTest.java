@@ -161,6 +161,21 @@ class TierOffStoriesTest {
     }
 
     @Test
+    void theObjectsGoOnceTheWritersTokenIsReadableAgain() {
+        tierAndRest();
+        bucket.inject(BucketFault.FAILING, request -> request.key().startsWith("writers/"));
+        world.runFor(20_000);
+        set(TopicTiering.ENABLE, "false");
+        untilAll(log -> log.localStartOffset() == 0, "all records on all disks");
+        world.runFor(5_000);
+        assertThat(segments()).isNotEmpty();
+
+        bucket.heal();
+
+        untilReleased(0);
+    }
+
+    @Test
     void theRecordsReturnBesideAProducerAndThenTheObjectsGo() {
         tier(1);
         set(TopicTiering.ENABLE, null);

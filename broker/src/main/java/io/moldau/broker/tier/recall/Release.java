@@ -20,6 +20,7 @@ import io.moldau.config.TopicTiering;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.CheckRecallResponse;
 import io.moldau.protocol.transport.client.Backoff;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -123,6 +124,9 @@ public final class Release implements Duty {
     private CompletableFuture<Boolean> release(@Nullable Manifest manifest) {
         if (!goesOn()) {
             return completedFuture(false);
+        } else if (manifests.contest() != null) {
+            // A contest ends, and so does an outage of the store: the step is tried again.
+            return CompletableFuture.failedFuture(new IOException(manifests.contest()));
         } else if (manifests.obstacle() != null) {
             LOG.warn(
                     "{} leaves its directory in the bucket alone: {}",
