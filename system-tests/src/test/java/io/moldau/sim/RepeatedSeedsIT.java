@@ -39,7 +39,7 @@ class RepeatedSeedsIT {
 
     private static List<String> runsOf(JavaProcess process) {
         // Each JVM computes for a minute or two, and shares its core with other tests.
-        assertThat(process.awaitExit(Limits.HANG.multipliedBy(3)))
+        assertThat(process.awaitExit(Limits.HANG.multipliedBy(5)))
                 .as(process::tail)
                 .isZero();
         return process.output().lines().filter(line -> line.startsWith(PREFIX)).toList();
