@@ -23,10 +23,14 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * the member accepts, releases and rejects; with s it stalls and then accepts. {@link Deliveries} reads its output.
  */
 public final class JavaWorker implements Runnable, AutoCloseable {
+    /** The consumer fetches ahead from each broker, and returns what it has got during a stall in several polls. */
+    private static final int POLLS_AFTER_STALL = 5;
+
     private final PrintStream out;
     private final long stallMs;
     private final KafkaShareConsumer<byte[], byte[]> consumer;
     private volatile boolean isClosing;
+    private int stalePolls;
 
     public JavaWorker(PrintStream out, String... args) {
         this.out = out;
@@ -51,7 +55,11 @@ public final class JavaWorker implements Runnable, AutoCloseable {
                 try {
                     ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ofMillis(100));
                     long sinceMs = polledMs;
-                    polledMs = System.currentTimeMillis();
+                    if (stalePolls > 0) {
+                        stalePolls--;
+                    } else {
+                        polledMs = System.currentTimeMillis();
+                    }
                     if (!records.isEmpty()) {
                         work(records, sinceMs);
                     }
@@ -64,7 +72,7 @@ public final class JavaWorker implements Runnable, AutoCloseable {
         }
     }
 
-    /** @param sinceMs when the poll before this one has ended, which the records had not reached yet */
+    /** @param sinceMs when an earlier poll has ended, which the records had not reached yet */
     private void work(ConsumerRecords<byte[], byte[]> records, long sinceMs)
             throws InterruptedException, ReflectiveOperationException {
         long nowMs = System.currentTimeMillis();
@@ -87,6 +95,7 @@ public final class JavaWorker implements Runnable, AutoCloseable {
         }
         if (stalls) {
             Thread.sleep(stallMs);
+            stalePolls = POLLS_AFTER_STALL;
         }
         out.println("commit " + System.currentTimeMillis());
         consumer.commitSync(Duration.ofSeconds(20)).forEach((partition, error) -> {
