@@ -289,7 +289,7 @@
                 <artifactItem><groupId>com.typesafe.scala-logging</groupId><artifactId>scala-logging_2.13</artifactId><version>3.9.6</version></artifactItem>
                 <artifactItem><groupId>com.yammer.metrics</groupId><artifactId>metrics-core</artifactId><version>2.2.0</version></artifactItem>
                 <artifactItem><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>4.0.2</version></artifactItem>
-                <artifactItem><groupId>net.sourceforge.argparse4j</groupId><artifactId>argparse4j</artifactId><version>0.8.0</version></artifactItem>
+                <artifactItem><groupId>net.sourceforge.argparse4j</groupId><artifactId>argparse4j</artifactId><version>0.7.0</version></artifactItem>
                 <artifactItem><groupId>commons-validator</groupId><artifactId>commons-validator</artifactId><version>1.10.1</version></artifactItem>
                 <artifactItem><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.6-10</version></artifactItem>
                 <artifactItem><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>1.10.2</version></artifactItem>
