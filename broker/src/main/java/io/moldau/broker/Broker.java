@@ -314,6 +314,7 @@ public final class Broker {
                         ports.jmxPort(),
                         ports.clock().wallMs(),
                         lostWrites)
+                .withKilled(logs.wasKilled())
                 .withHangTimeout(config.hangTimeoutMs())
                 .withBucket(
                         ports.bucket() == null

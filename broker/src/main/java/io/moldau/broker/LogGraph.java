@@ -50,6 +50,7 @@ final class LogGraph implements Part {
     private final Witness witness;
     private final LeaderLogReads leaders;
     private final Replicas replicas;
+    private boolean wasKilled;
 
     LogGraph(BrokerContext broker, ConfigFeed feed, VerifiedStore verified, Partitions partitions) {
         Configs configs = broker.configs();
@@ -147,6 +148,7 @@ final class LogGraph implements Part {
                     if (!hasOnlineDirectory()) {
                         throw new CompletionException(new StartupException("no log directory can be used"));
                     }
+                    wasKilled = report.hasUnclosedLogs();
                     replicas.adopt();
                     // Settings that changed while the logs were being opened were not applied to them.
                     partitions.configure(topics::of);
@@ -157,6 +159,11 @@ final class LogGraph implements Part {
                     replicas.lostLogs().start(lostWrites, ports.background(), () -> read.complete(lostWrites));
                     return read;
                 });
+    }
+
+    /** Whether the last run has left logs without closing them; known after {@link #open}. */
+    boolean wasKilled() {
+        return wasKilled;
     }
 
     /** Stops the replicas, then flushes every log and marks it clean. */

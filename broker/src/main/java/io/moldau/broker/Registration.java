@@ -65,9 +65,9 @@ final class Registration {
             checkController(image.controllerId());
             if (image.isLive(brokerId)) {
                 live.complete(null);
+                registrar.clearLastRun();
                 if (lostWrites) {
                     lostWrites = false;
-                    registrar.clearLostWrites();
                     onLostWritesHandled.run();
                 }
             }

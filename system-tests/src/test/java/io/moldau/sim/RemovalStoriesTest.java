@@ -187,4 +187,50 @@ class RemovalStoriesTest {
         world.runFor(15_000);
         assertKeptAtReturn(2, "-stray/");
     }
+
+    /** Too few records for their sequences to show an acknowledgement. */
+    @ParameterizedTest
+    @CsvSource({"1, false", "1, true", "2, false"})
+    void theLastRecordsOutliveAKillOfAllAndAnOldDisk(int restored, boolean together) {
+        start("plain");
+        SimWriter writer = world.writer(TOPIC, 1, SimWriter.Acks.ALL).slowly().unchecked();
+        until(() -> writer.acknowledged() > 10, "records");
+        SimDisk.Copy old = world.broker(restored).disk().copy("");
+        long before = writer.acknowledged();
+        until(() -> writer.acknowledged() > before + 1, "two more");
+        writer.finish();
+        until(writer::isDone, "the last record");
+        world.brokers().forEach(SimNode::kill);
+        world.broker(restored).disk().restore(old);
+        world.broker(restored).ensureRunning();
+        if (!together) {
+            world.runFor(15_000);
+        }
+        int other = 3 - restored;
+        long stored = bytes(other, LOG);
+        world.brokers().forEach(SimNode::ensureRunning);
+        world.runFor(25_000);
+        assertThat(bytes(other, world.store().leader(ORDERS) == other && together ? LOG : "-stray/"))
+                .isEqualTo(stored);
+    }
+
+    @Test
+    void aKillOfAllAtRestAndLaterFailoversLeaveNoStray() {
+        start("plain");
+        write(20);
+        world.brokers().forEach(SimNode::kill);
+        world.brokers().forEach(SimNode::ensureRunning);
+        for (int round = 0; round < 3; round++) {
+            SimWriter writer = writing(20);
+            until(() -> world.store().inSync(ORDERS).size() == 2, "both replicas");
+            int leader = world.store().leader(ORDERS);
+            until(() -> bytes(leader, LOG) > bytes(3 - leader, LOG), "an end that only the leader has");
+            world.broker(leader).kill();
+            writer.finish();
+            until(writer::isDone, "the next leader");
+            world.broker(leader).ensureRunning();
+        }
+        until(() -> world.store().inSync(ORDERS).size() == 2, "both replicas");
+        assertGoneFrom(3);
+    }
 }

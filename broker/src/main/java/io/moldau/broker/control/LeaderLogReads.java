@@ -129,6 +129,11 @@ public final class LeaderLogReads implements LeaderLog.Source {
             return state.uncleanEpoch();
         }
 
+        @Override
+        public int restartEpoch() {
+            return state.restartEpoch();
+        }
+
         /** The order is read after the start, which retention may raise in between. */
         @Override
         public CompletableFuture<Bounds> bounds() {

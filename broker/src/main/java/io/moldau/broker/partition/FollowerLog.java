@@ -47,6 +47,9 @@ public final class FollowerLog {
     /** Of an unclean election that this log may have missed, or −1. */
     private int uncleanEpoch = -1;
 
+    /** Of a restart of the ISR that this log may have missed, or −1. */
+    private int restartEpoch = -1;
+
     /** Whether a reassignment adds this replica. */
     private boolean isAdded;
 
@@ -135,6 +138,7 @@ public final class FollowerLog {
         wasInSync = assigned.isr().contains(ports.brokerId());
         // A member of the ISR has caught up with the leader of that election, or with a later one.
         uncleanEpoch = wasInSync ? -1 : assigned.uncleanEpoch();
+        restartEpoch = wasInSync ? -1 : assigned.restartEpoch();
         leaderStart.onNewLeader(wasInSync);
         if (log.epochs().latestEpoch() < 0) {
             truncateToHighWatermark();
@@ -265,7 +269,7 @@ public final class FollowerLog {
     /** Removes the records from {@code offset} on, where the leader's log ends or diverges. */
     public void truncateTo(long offset) {
         truncate(
-                Proof.againstDivergence(log, offset, uncomparedEnd, uncleanEpoch),
+                Proof.againstDivergence(log, offset, uncomparedEnd, uncleanEpoch, restartEpoch),
                 () -> log.truncateTo(offset, nowMs()));
     }
 

@@ -51,6 +51,9 @@ public interface LeaderLog {
     /** See {@link PartitionState#uncleanEpoch}. */
     int uncleanEpoch();
 
+    /** See {@link PartitionState#restartEpoch}. */
+    int restartEpoch();
+
     CompletableFuture<Bounds> bounds();
 
     /** The batches from an offset on, from the disk or the bucket; none at the high watermark or above. */

@@ -201,7 +201,8 @@ final class LogComparison {
     }
 
     private void onParted(long offset) {
-        String objection = Proof.againstDivergence(log, offset, uncomparedEnd(), leader.uncleanEpoch());
+        String objection =
+                Proof.againstDivergence(log, offset, uncomparedEnd(), leader.uncleanEpoch(), leader.restartEpoch());
         if (objection == null) {
             conclude();
         } else {

@@ -15,6 +15,7 @@ import java.util.List;
  * @param adding the replicas that a reassignment adds
  * @param unclean whether the leader was elected from outside the ISR
  * @param uncleanEpoch the last leader epoch whose leader may have lacked acknowledged records, or −1 if none is known
+ * @param restartEpoch the last leader epoch that began with an in-sync replica whose broker had been killed, or −1
  */
 public record PartitionState(
         int leader,
@@ -24,7 +25,8 @@ public record PartitionState(
         List<Integer> replicas,
         List<Integer> adding,
         boolean unclean,
-        int uncleanEpoch) {
+        int uncleanEpoch,
+        int restartEpoch) {
 
     public PartitionState {
         uncleanEpoch = unclean ? leaderEpoch : uncleanEpoch;
@@ -38,7 +40,7 @@ public record PartitionState(
             List<Integer> isr,
             List<Integer> replicas,
             List<Integer> adding) {
-        this(leader, leaderEpoch, partitionEpoch, isr, replicas, adding, false, -1);
+        this(leader, leaderEpoch, partitionEpoch, isr, replicas, adding, false, -1, -1);
     }
 
     static PartitionState of(LeaderAndIsrPartitionState state) {
@@ -50,7 +52,8 @@ public record PartitionState(
                 state.replicas(),
                 state.addingReplicas(),
                 state.leaderRecoveryState() == LeaderRecoveryState.RECOVERING.id(),
-                state.uncleanEpoch());
+                state.uncleanEpoch(),
+                state.restartEpoch());
     }
 
     /**
@@ -71,7 +74,8 @@ public record PartitionState(
 
     /** For a leader that has turned out to lack records. */
     PartitionState asUnclean() {
-        return new PartitionState(leader, leaderEpoch, partitionEpoch, isr, replicas, adding, true, uncleanEpoch);
+        return new PartitionState(
+                leader, leaderEpoch, partitionEpoch, isr, replicas, adding, true, uncleanEpoch, restartEpoch);
     }
 
     Leader asLeader() {

@@ -110,17 +110,27 @@ final class Proof {
     }
 
     /**
-     * Like {@link #againstTruncation}, where the leader is known to lack the records. A leader from the ISR may run on an
-     * old copy of its files, so the records' own evidence counts as well.
+     * Like {@link #againstTruncation}, where the leader is known to lack the records. A leader from the ISR that was
+     * killed may run on an old copy of its files. Kafka's controller does not note that, so the records' own evidence counts
+     * as well.
+     *
+     * @param restartEpoch see {@link PartitionState#restartEpoch}
      */
-    static @Nullable String againstDivergence(Log log, long offset, long uncomparedEnd, int uncleanEpoch) {
+    static @Nullable String againstDivergence(
+            Log log, long offset, long uncomparedEnd, int uncleanEpoch, int restartEpoch) {
         String objection = againstTruncation(log, offset, uncomparedEnd, uncleanEpoch);
         long from = Math.max(offset, log.localStartOffset());
-        if (objection == null && from < log.endOffset() && log.showsAcknowledgement(from)) {
+        if (objection != null || from >= log.endOffset()) {
+            return objection;
+        } else if (log.showsAcknowledgement(from)) {
             return "the leader lacks the records from offset %d to %d, and their sequences show that some are acknowledged"
                     .formatted(from, log.endOffset() - 1);
         }
-        return objection;
+        int epoch = log.epochs().epochFor(from);
+        return epoch >= 0 && restartEpoch > epoch
+                ? "all in-sync replicas were killed, and the leader lacks the records from offset %d to %d: they were acknowledged only if its files were changed meanwhile"
+                        .formatted(from, log.endOffset() - 1)
+                : null;
     }
 
     /** Why a follower must not drop its records, which all lie below the start of the leader's log; or null. */

@@ -77,7 +77,12 @@ class ProofTest {
         assertDeleted();
     }
 
-    private record Leader(Bounds offsets, List<Batch> batches, int uncleanEpoch) implements LeaderLog {
+    private record Leader(Bounds offsets, List<Batch> batches, int uncleanEpoch, int restartEpoch)
+            implements LeaderLog {
+        Leader(Bounds offsets, List<Batch> batches, int uncleanEpoch) {
+            this(offsets, batches, uncleanEpoch, -1);
+        }
+
         @Override
         public CompletableFuture<Bounds> bounds() {
             return CompletableFuture.completedFuture(offsets);
@@ -345,5 +350,16 @@ class ProofTest {
         }
         truncateTo(3);
         assertThat(strays()).hasSize(batches == 6 ? 1 : 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void aMovedLogKeepsAnEndFromBeforeARestartOfTheIsr(int restartEpoch) throws IOException {
+        fixture.follow(ZERO, TOPIC_ID, 4, BROKER, BOTH, BOTH);
+        fixture.append(ZERO, Batches.of(2, 1), 1, 0);
+        fixture.leader = new Leader(new Bounds(0, 0, 3), List.of(SAME), -1, restartEpoch);
+        fixture.describe(ZERO, 6, 2, List.of(2));
+        assertThat(fixture.disk.exists("topic-0")).isFalse();
+        assertThat(strays()).hasSize(restartEpoch == 5 ? 1 : 0);
     }
 }

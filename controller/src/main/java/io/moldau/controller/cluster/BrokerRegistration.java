@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param lostWrites whether its machine crashed, or its disk is new: replicas in an ISR may lack acknowledged records
  * @param isMoldau whether it is a Moldau broker, which has APIs that Kafka lacks
  * @param hangTimeoutMs the silence after which it may count as hung; 0 if only the end of its session shows that
+ * @param wasKilled whether its last run has ended without a clean stop, so that it cannot know where its logs ended
  */
 public record BrokerRegistration(
         int id,
@@ -22,7 +23,8 @@ public record BrokerRegistration(
         @Nullable String rack,
         boolean lostWrites,
         boolean isMoldau,
-        int hangTimeoutMs) {
+        int hangTimeoutMs,
+        boolean wasKilled) {
 
     public BrokerRegistration {
         endpoints = List.copyOf(endpoints);
@@ -31,7 +33,7 @@ public record BrokerRegistration(
     /** A broker that nobody watches for hangs. */
     public BrokerRegistration(
             int id, long epoch, List<Endpoint> endpoints, @Nullable String rack, boolean lostWrites, boolean isMoldau) {
-        this(id, epoch, endpoints, rack, lostWrites, isMoldau, 0);
+        this(id, epoch, endpoints, rack, lostWrites, isMoldau, 0, false);
     }
 
     /** A Kafka broker, or a broker of unknown kind. */

@@ -17,6 +17,8 @@ import java.util.stream.Stream;
  *     when a leader changes the ISR, which proves that it is alive. If the ISR is empty, this is the last known ISR
  * @param uncleanEpoch the last leader epoch whose leader may have lacked acknowledged records, or −1 if none is known.
  *     Kafka's controller, and those of releases up to 0.7.0, forget it
+ * @param restartEpoch the last leader epoch that began with an in-sync replica whose broker had been killed, or −1 if
+ *     none is known. Its files may have been shortened meanwhile. The same controllers forget it
  */
 public record LeaderAndIsr(
         int leader,
@@ -26,7 +28,8 @@ public record LeaderAndIsr(
         int partitionEpoch,
         int controllerEpoch,
         List<Integer> lastInSync,
-        int uncleanEpoch) {
+        int uncleanEpoch,
+        int restartEpoch) {
 
     /** The leader of an offline partition. */
     public static final int NO_LEADER = -1;
@@ -46,7 +49,7 @@ public record LeaderAndIsr(
             int partitionEpoch,
             int controllerEpoch,
             List<Integer> lastInSync) {
-        this(leader, leaderEpoch, isr, recoveryState, partitionEpoch, controllerEpoch, lastInSync, -1);
+        this(leader, leaderEpoch, isr, recoveryState, partitionEpoch, controllerEpoch, lastInSync, -1, -1);
     }
 
     /** A state in which no replica has left the ISR because of lost records. */
@@ -89,7 +92,8 @@ public record LeaderAndIsr(
                                 .filter(id -> !newIsr.contains(id))
                                 .toList()
                         : List.of(),
-                uncleanEpoch);
+                uncleanEpoch,
+                restartEpoch);
     }
 
     /** The state after the election of a leader that may lack records: it is alone in the ISR. */
@@ -103,6 +107,20 @@ public record LeaderAndIsr(
                 byControllerEpoch);
     }
 
+    /** The same state, whose leader epoch is the {@link #restartEpoch}. */
+    public LeaderAndIsr asRestart() {
+        return new LeaderAndIsr(
+                leader,
+                leaderEpoch,
+                isr,
+                recoveryState,
+                partitionEpoch,
+                controllerEpoch,
+                lastInSync,
+                uncleanEpoch,
+                leaderEpoch);
+    }
+
     /** The same state with a leader epoch that is higher than {@code epoch}. */
     public LeaderAndIsr above(int epoch) {
         return new LeaderAndIsr(
@@ -113,7 +131,8 @@ public record LeaderAndIsr(
                 partitionEpoch,
                 controllerEpoch,
                 lastInSync,
-                uncleanEpoch);
+                uncleanEpoch,
+                restartEpoch);
     }
 
     /** The state without a leader and without any replica that is known to be in sync: only an operator elects one. */
@@ -131,7 +150,15 @@ public record LeaderAndIsr(
      */
     public LeaderAndIsr withIsr(List<Integer> newIsr, LeaderRecoveryState recovery, int byControllerEpoch) {
         return new LeaderAndIsr(
-                leader, leaderEpoch, newIsr, recovery, partitionEpoch + 1, byControllerEpoch, List.of(), uncleanEpoch);
+                leader,
+                leaderEpoch,
+                newIsr,
+                recovery,
+                partitionEpoch + 1,
+                byControllerEpoch,
+                List.of(),
+                uncleanEpoch,
+                restartEpoch);
     }
 
     /** Whether the partition has a leader. */

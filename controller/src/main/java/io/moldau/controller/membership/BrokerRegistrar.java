@@ -80,10 +80,10 @@ public final class BrokerRegistrar {
      * To be called when the controller has handled this registration, and removed the broker from every ISR if it may
      * have lost writes: a later controller must not remove it again.
      */
-    public void clearLostWrites() {
-        if (node.lostWrites()) {
-            node = node.withoutLostWrites();
-            LOG.info("broker {}: the controller knows of its lost writes, clears the mark", brokerId);
+    public void clearLastRun() {
+        if (node.lostWrites() || node.wasKilled()) {
+            node = node.withoutLastRun();
+            LOG.info("broker {}: the controller knows how its last run has ended, clears the mark", brokerId);
             rewrite(attempt);
         }
     }

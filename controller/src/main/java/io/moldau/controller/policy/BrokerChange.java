@@ -58,13 +58,21 @@ public final class BrokerChange {
         }
         Decision.Builder builder = new Decision.Builder();
         List<TopicPartition> withoutIsr = new ArrayList<>(0);
-        ClusterImage next = apply(builder, deadInIsrs ? ReelectAll.reelect(builder, image) : image, gone(image, live));
+        ClusterImage next = deadInIsrs ? ReelectAll.reelect(builder, image) : image;
+        List<ClusterChange> gone = gone(image, live);
+        if (!gone.isEmpty()) {
+            next = ReelectAll.reelect(builder, apply(builder, next, gone));
+        }
         for (BrokerRegistration broker : appeared) {
             if (broker.lostWrites()) {
                 next = ReelectAll.removeFromIsrs(builder, next, broker.id(), topic -> true, withoutIsr);
             }
         }
-        apply(builder, next, appeared.stream().map(BrokerAppeared::new).toList());
+        if (!appeared.isEmpty()) {
+            next = apply(
+                    builder, next, appeared.stream().map(BrokerAppeared::new).toList());
+            ReelectAll.admit(builder, next, appeared);
+        }
         readdressed.forEach(builder::change);
         return builder.answer(withoutIsr);
     }
@@ -82,11 +90,7 @@ public final class BrokerChange {
 
     private static ClusterImage apply(
             Decision.Builder builder, ClusterImage image, List<? extends ClusterChange> changes) {
-        if (changes.isEmpty()) {
-            return image;
-        }
         changes.forEach(builder::change);
-        ClusterImage next = ClusterDelta.on(image, List.copyOf(changes)).apply(image);
-        return ReelectAll.reelect(builder, next);
+        return ClusterDelta.on(image, List.copyOf(changes)).apply(image);
     }
 }

@@ -44,7 +44,7 @@ public final class ControllerFailover {
      */
     public static Decision<Boolean> adoptTopics(ClusterImage image, List<StoredTopic> topics, RandomGenerator random) {
         Decision.Builder builder = TopicAdoption.draft(image, topics, Map.of(), random);
-        ReelectAll.reelect(builder, builder.appliedTo(image));
+        ReelectAll.admit(builder, builder.appliedTo(image), image.brokers().values());
         return builder.answer(true);
     }
 }

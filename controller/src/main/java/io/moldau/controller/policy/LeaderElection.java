@@ -63,6 +63,33 @@ final class LeaderElection {
     }
 
     /**
+     * Amends an election for in-sync replicas whose brokers are back after a kill. A new epoch begins, and the replicas
+     * outside the ISR keep the earlier records that its leader lacks. They do so by setting their logs aside, which no
+     * member may do: so such a leader is alone in the ISR, and another leader keeps only one such follower.
+     *
+     * @param elected the result of {@link #reelect}
+     */
+    static Optional<LeaderAndIsr> afterKills(
+            PartitionImage partition, Optional<LeaderAndIsr> elected, IntPredicate killed, int controllerEpoch) {
+        LeaderAndIsr now = partition.leadership();
+        if (now == null
+                || (elected.isEmpty()
+                        && (partition.replicas().size() < 2 || now.controllerEpoch() == controllerEpoch))) {
+            // There is no other log, or this controller has only just created the partition.
+            return elected;
+        }
+        LeaderAndIsr next = elected.orElse(now);
+        List<Integer> back = BrokerLists.filter(next.isr(), killed);
+        if (back.isEmpty()) {
+            return elected;
+        }
+        List<Integer> isr = back.contains(next.leader())
+                ? List.of(next.leader())
+                : BrokerLists.filter(next.isr(), id -> !killed.test(id) || id == back.get(0));
+        return Optional.of(now.next(next.leader(), isr, controllerEpoch).asRestart());
+    }
+
+    /**
      * The leader and ISR without a broker in controlled shutdown; empty when the broker is not in the ISR, or when it
      * leads and no other replica can: then it leads until it stops.
      *

@@ -1,5 +1,6 @@
 package io.moldau.controller.policy;
 
+import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.cluster.ClusterChange.PartitionsSet;
 import io.moldau.controller.cluster.ClusterDelta;
 import io.moldau.controller.cluster.ClusterImage;
@@ -8,10 +9,13 @@ import io.moldau.controller.cluster.PartitionImage;
 import io.moldau.controller.cluster.TopicImage;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Elects a leader for every partition that needs another one, and removes dead brokers from every ISR. */
 final class ReelectAll {
@@ -21,6 +25,20 @@ final class ReelectAll {
     /** Adds the elections to {@code builder} and returns the image after them. */
     static ClusterImage reelect(Decision.Builder builder, ClusterImage image) {
         return change(builder, image, (topic, partition) -> reelect(image, topic, partition));
+    }
+
+    /** Like {@link #reelect}, where this controller sees these registrations for the first time. */
+    static void admit(Decision.Builder builder, ClusterImage image, Collection<BrokerRegistration> appeared) {
+        Set<Integer> killed = appeared.stream()
+                .filter(BrokerRegistration::wasKilled)
+                .map(BrokerRegistration::id)
+                .collect(Collectors.toSet());
+        change(builder, image, (topic, partition) -> {
+            Optional<LeaderAndIsr> elected = reelect(image, topic, partition);
+            return killed.isEmpty()
+                    ? elected
+                    : LeaderElection.afterKills(partition, elected, killed::contains, image.controllerEpoch());
+        });
     }
 
     /** Adds the elections for the partitions whose leader is dead; the other ISRs keep their dead members. */

@@ -60,6 +60,7 @@ final class BrokerMessages {
                 .isNew(isNew || isJoining(brokerId, partition, state))
                 .leaderRecoveryState(state.recoveryState().id())
                 .uncleanEpoch(state.uncleanEpoch())
+                .restartEpoch(state.restartEpoch())
                 .build();
     }
 

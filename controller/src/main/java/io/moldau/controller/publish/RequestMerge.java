@@ -113,6 +113,7 @@ final class RequestMerge {
                 .isNew(true)
                 .leaderRecoveryState(state.leaderRecoveryState())
                 .uncleanEpoch(state.uncleanEpoch())
+                .restartEpoch(state.restartEpoch())
                 .build();
     }
 

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param holds tokens for what only one live process can have; empty in the registrations of Kafka and early versions
  * @param hangTimeoutMs the silence after which the broker may count as hung; 0 if it answers no challenge
  * @param bucket the {@link BrokerAbilities#tokenOf token} of the broker's bucket; empty without one
+ * @param wasKilled see {@link BrokerRegistration#wasKilled}; written until a controller has handled the registration
  */
 public record BrokerNode(
         List<Endpoint> endpoints,
@@ -31,10 +32,14 @@ public record BrokerNode(
         boolean lostWrites,
         List<String> holds,
         int hangTimeoutMs,
-        String bucket) {
+        String bucket,
+        boolean wasKilled) {
 
     /** Kafka has no such field and ignores it. */
     private static final String LOST_WRITES = "moldau_lost_writes";
+
+    /** Kafka has no such field and ignores it. */
+    private static final String KILLED = "moldau_killed";
 
     /**
      * False in the registrations of early versions, which could not coordinate transactions. Other registrations lack
@@ -63,22 +68,29 @@ public record BrokerNode(
     /** The registration of a process that names nothing that it holds. */
     public BrokerNode(
             List<Endpoint> endpoints, @Nullable String rack, int jmxPort, long timestampMs, boolean lostWrites) {
-        this(endpoints, rack, jmxPort, timestampMs, lostWrites, List.of(), 0, "");
+        this(endpoints, rack, jmxPort, timestampMs, lostWrites, List.of(), 0, "", false);
     }
 
     /** The same registration, of a process that holds these. */
     public BrokerNode withHolds(List<String> tokens) {
-        return new BrokerNode(endpoints, rack, jmxPort, timestampMs, lostWrites, tokens, hangTimeoutMs, bucket);
+        return new BrokerNode(
+                endpoints, rack, jmxPort, timestampMs, lostWrites, tokens, hangTimeoutMs, bucket, wasKilled);
     }
 
     /** The same registration, of a broker that may count as hung after this silence. */
     public BrokerNode withHangTimeout(int timeoutMs) {
-        return new BrokerNode(endpoints, rack, jmxPort, timestampMs, lostWrites, holds, timeoutMs, bucket);
+        return new BrokerNode(endpoints, rack, jmxPort, timestampMs, lostWrites, holds, timeoutMs, bucket, wasKilled);
     }
 
     /** The same registration, of a broker whose bucket has this token. */
     public BrokerNode withBucket(String token) {
-        return new BrokerNode(endpoints, rack, jmxPort, timestampMs, lostWrites, holds, hangTimeoutMs, token);
+        return new BrokerNode(
+                endpoints, rack, jmxPort, timestampMs, lostWrites, holds, hangTimeoutMs, token, wasKilled);
+    }
+
+    /** The same registration, of a broker whose last run has ended in this way. */
+    public BrokerNode withKilled(boolean killed) {
+        return new BrokerNode(endpoints, rack, jmxPort, timestampMs, lostWrites, holds, hangTimeoutMs, bucket, killed);
     }
 
     /** The registration of a broker that lost no writes. */
@@ -88,12 +100,13 @@ public record BrokerNode(
 
     /** The same registration with other advertised listeners. */
     public BrokerNode withEndpoints(List<Endpoint> advertised) {
-        return new BrokerNode(advertised, rack, jmxPort, timestampMs, lostWrites, holds, hangTimeoutMs, bucket);
+        return new BrokerNode(
+                advertised, rack, jmxPort, timestampMs, lostWrites, holds, hangTimeoutMs, bucket, wasKilled);
     }
 
-    /** The same registration without lost writes. */
-    public BrokerNode withoutLostWrites() {
-        return new BrokerNode(endpoints, rack, jmxPort, timestampMs, false, holds, hangTimeoutMs, bucket);
+    /** The same registration without what it says of the last run: lost writes, and a kill. */
+    public BrokerNode withoutLastRun() {
+        return new BrokerNode(endpoints, rack, jmxPort, timestampMs, false, holds, hangTimeoutMs, bucket, false);
     }
 
     public byte[] encode() {
@@ -119,6 +132,9 @@ public record BrokerNode(
         BrokerAbilities.addTo(root, bucket);
         if (lostWrites) {
             root.put(LOST_WRITES, true);
+        }
+        if (wasKilled) {
+            root.put(KILLED, true);
         }
         if (!holds.isEmpty()) {
             holds.forEach(root.putArray(HOLDS)::add);
@@ -171,7 +187,8 @@ public record BrokerNode(
                 rack.isTextual() ? rack.textValue() : null,
                 root.path(LOST_WRITES).asBoolean(false),
                 root.has(TRANSACTION_VERSION),
-                root.path(HANG_TIMEOUT).asInt(0));
+                root.path(HANG_TIMEOUT).asInt(0),
+                root.path(KILLED).asBoolean(false));
     }
 
     /** Whether the broker with this registration coordinates transactions. */

@@ -16,6 +16,7 @@ public final class PartitionStateNode {
     private static final String LAST_IN_SYNC = "moldau_last_in_sync";
 
     private static final String UNCLEAN_EPOCH = "moldau_unclean_epoch";
+    private static final String RESTART_EPOCH = "moldau_restart_epoch";
 
     private PartitionStateNode() {}
 
@@ -34,6 +35,9 @@ public final class PartitionStateNode {
                     .append(leadership.recoveryState().id());
         } else if (leadership.uncleanEpoch() >= 0) {
             json.append(",\"" + UNCLEAN_EPOCH + "\":").append(leadership.uncleanEpoch());
+        }
+        if (leadership.restartEpoch() >= 0) {
+            json.append(",\"" + RESTART_EPOCH + "\":").append(leadership.restartEpoch());
         }
         if (!leadership.lastInSync().isEmpty()) {
             append(json, LAST_IN_SYNC, leadership.lastInSync());
@@ -61,7 +65,8 @@ public final class PartitionStateNode {
                     node.version(),
                     Json.requiredInt(what, root, "controller_epoch"),
                     root.has(LAST_IN_SYNC) ? Json.intList(what, root.path(LAST_IN_SYNC)) : List.of(),
-                    root.path(UNCLEAN_EPOCH).asInt(-1));
+                    root.path(UNCLEAN_EPOCH).asInt(-1),
+                    root.path(RESTART_EPOCH).asInt(-1));
         } catch (IllegalArgumentException e) {
             throw new MalformedNodeException(what + " has an unknown recovery state", e);
         }

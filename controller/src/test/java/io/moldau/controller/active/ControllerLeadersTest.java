@@ -241,7 +241,7 @@ class ControllerLeadersTest extends ControllerScene {
         assertThat(tree.text("/brokers/topics/t/partitions/0/state")).contains("\"leader\":1", "\"isr\":[1]");
         assertThat(tree.text("/brokers/topics/alone/partitions/0/state")).contains("\"leader\":2", "\"isr\":[2]");
         assertThat(tree.text("/brokers/ids/2")).contains("\"moldau_lost_writes\":true");
-        crashed.loop.call(crashed.registrar::clearLostWrites);
+        crashed.loop.call(crashed.registrar::clearLastRun);
         scheduler.runReady();
         assertThat(tree.text("/brokers/ids/2")).doesNotContain("lost");
     }
@@ -310,7 +310,7 @@ class ControllerLeadersTest extends ControllerScene {
         new Node(1).start();
         Node crashed = new Node(2, true).start();
         crashed.store.suspend();
-        crashed.loop.call(crashed.registrar::clearLostWrites);
+        crashed.loop.call(crashed.registrar::clearLastRun);
         scheduler.runReady();
         assertThat(tree.text("/brokers/ids/2")).contains("\"moldau_lost_writes\":true");
         crashed.store.reconnect();
@@ -375,7 +375,7 @@ class ControllerLeadersTest extends ControllerScene {
         one.store.reconnect();
         scheduler.runReady();
         assertThat(tree.text("/brokers/topics/t/partitions/0/state")).contains("\"leader\":-1", "\"isr\":[]");
-        crashed.loop.call(crashed.registrar::clearLostWrites);
+        crashed.loop.call(crashed.registrar::clearLastRun);
         crashed.store.expire();
         scheduler.runReady();
         assertThat(one.isController()).isTrue();

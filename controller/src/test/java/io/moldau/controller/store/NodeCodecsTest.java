@@ -78,7 +78,7 @@ class NodeCodecsTest {
                 + "\"listener_security_protocol_map\":{\"PLAINTEXT\":\"PLAINTEXT\"},"
                 + "\"moldau_transaction_version\":2,\"moldau_hang_timeout_ms\":1500}";
         assertThat(BrokerNode.decode(3, stored(json)))
-                .isEqualTo(new BrokerRegistration(3, 77, List.of(PLAIN), null, false, true, 1_500));
+                .isEqualTo(new BrokerRegistration(3, 77, List.of(PLAIN), null, false, true, 1_500, false));
     }
 
     @Test
@@ -263,5 +263,29 @@ class NodeCodecsTest {
 
     private static String text(byte[] data) {
         return new String(data, UTF_8);
+    }
+
+    @Test
+    void partitionStateRemembersTheLastRestartOfItsIsr() {
+        LeaderAndIsr led = LeaderAndIsr.initial(1, List.of(1), 3)
+                .next(1, List.of(1), 3)
+                .asRestart()
+                .withIsr(List.of(1, 3), LeaderRecoveryState.RECOVERED, 3)
+                .next(3, List.of(3), 3);
+        String json = "{\"version\":1,\"leader\":3,\"leader_epoch\":2,\"controller_epoch\":3,\"isr\":[3],"
+                + "\"moldau_restart_epoch\":1}";
+        assertThat(text(PartitionStateNode.encode(led))).isEqualTo(json);
+        assertThat(PartitionStateNode.decode(new TopicPartition("t", 0), stored(json))
+                        .restartEpoch())
+                .isOne();
+    }
+
+    @Test
+    void aRegistrationNamesAKillUntilItIsHandled() {
+        BrokerNode node = new BrokerNode(List.of(PLAIN), null, -1, 0).withKilled(true);
+        assertThat(text(node.encode())).contains("\"moldau_killed\":true");
+        assertThat(BrokerNode.decode(3, stored(text(node.encode()))).wasKilled())
+                .isTrue();
+        assertThat(text(node.withoutLastRun().encode())).doesNotContain("moldau_killed");
     }
 }

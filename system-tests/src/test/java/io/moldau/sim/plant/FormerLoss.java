@@ -13,6 +13,7 @@ public enum FormerLoss {
     /** A follower truncates down to the high watermark of its checkpoint, also after an unclean election. */
     TRUSTS_AN_OLD_HIGH_WATERMARK(
             before("broker.partition.Proof#againstTruncation", "$4 = -1;"),
+            before("broker.partition.Proof#againstDivergence", "$5 = -1;"),
             before("broker.log.ProducerWindows#isExceeded", "return false;")),
 
     /** The first segment counts as the ordered start. */

@@ -49,7 +49,7 @@ class ReadingTest {
         }
         IntTreePMap<BrokerRegistration> brokers = IntTreePMap.empty();
         for (int broker : live) {
-            brokers = brokers.plus(broker, new BrokerRegistration(broker, 1, List.of(), null, false, true, 0));
+            brokers = brokers.plus(broker, new BrokerRegistration(broker, 1, List.of(), null, false, true));
         }
         MetadataImage image = new MetadataImage(
                 1,

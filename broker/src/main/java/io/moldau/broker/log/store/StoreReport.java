@@ -41,4 +41,9 @@ public record StoreReport(List<Directory> directories) {
     public boolean mayHaveLostWrites() {
         return directories.stream().anyMatch(Directory::lostWrites);
     }
+
+    /** Whether any log was not closed cleanly, so that no checkpoint has its end. */
+    public boolean hasUnclosedLogs() {
+        return directories.stream().anyMatch(each -> each.logs() > 0 && each.endOfLastRun() != LastShutdown.CLEAN);
+    }
 }
