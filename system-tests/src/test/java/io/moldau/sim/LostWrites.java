@@ -46,7 +46,9 @@ final class LostWrites {
      */
     boolean isStranded(TopicPartition partition) {
         Set<Integer> isr = store.inSync().get(partition);
-        return isr != null && isr.stream().allMatch(member -> isTainted(member, partition));
+        return isr != null
+                && isr.size() <= tainted.size()
+                && isr.stream().allMatch(member -> isTainted(member, partition));
     }
 
     /** Whether a broker in the ISR other than this one has all records of a partition. */

@@ -221,6 +221,12 @@ public final class SimNode {
         return disks;
     }
 
+    void setObserved(boolean now) {
+        for (int i = 0; i < disks.size(); i++) {
+            disks.get(i).setObserved(now);
+        }
+    }
+
     /** Whether the present process may have taken a log directory offline. */
     boolean hasFailedDisk() {
         return disks.stream().anyMatch(SimDisk::hasFailed);
@@ -382,8 +388,8 @@ public final class SimNode {
      * Kills the process, or cuts the power, if {@link #dieWriting} asked for it and a disk write reached that moment.
      */
     void endIfFatal() {
-        for (SimDisk disk : disks) {
-            if (disk.isFatal()) {
+        for (int i = 0; i < disks.size(); i++) {
+            if (disks.get(i).isFatal()) {
                 if (diesWithMachine) {
                     crash();
                 } else {

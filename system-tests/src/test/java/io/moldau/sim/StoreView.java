@@ -154,8 +154,8 @@ final class StoreView {
     private Map<TopicPartition, Set<Integer>> read() {
         Map<TopicPartition, Set<Integer>> found = new TreeMap<>();
         for (String path : tree.paths()) {
-            Matcher state = STATE_PATH.matcher(path);
-            if (state.matches()) {
+            Matcher state = path.endsWith("/state") ? STATE_PATH.matcher(path) : null;
+            if (state != null && state.matches()) {
                 TopicPartition partition = new TopicPartition(state.group(1), Integer.parseInt(state.group(2)));
                 tree.read(path, null)
                         .ifPresent(node -> found.put(

@@ -45,6 +45,9 @@ final class TierRules {
         /** The highest start that a replica or a manifest has had. */
         long start;
 
+        /** The objects that the last review has covered: no other one can break a rule. Empty before the first. */
+        Set<String> reviewed = Set.of();
+
         Watched(TopicPartition id, Uuid topicId) {
             this.id = id;
             this.topicId = topicId;
@@ -74,12 +77,21 @@ final class TierRules {
         this.bucket = world.bucket();
         this.defaultAgeMs = defaultAgeMs;
         this.manifests = new ManifestRules(bucket, this::requireCommitted);
-        bucket.onChange(key -> changed.add(BucketLog.directoryOf(key)));
+        bucket.onChange(this::onChange);
         world.afterEachEvent(this::review);
     }
 
+    private void onChange(String key) {
+        String directory = BucketLog.directoryOf(key);
+        Watched partition = partitions.get(directory);
+        if (partition == null || partition.reviewed.isEmpty() || partition.reviewed.contains(key)) {
+            changed.add(directory);
+        }
+        nextLookMs = 0;
+    }
+
     private void review() {
-        boolean look = !changed.isEmpty() || world.timeline().nowMs() >= nextLookMs;
+        boolean look = world.timeline().nowMs() >= nextLookMs;
         if (zxid != world.zooKeeper().tree().zxid() && !world.storeMistakes().isDisplaced()) {
             zxid = world.zooKeeper().tree().zxid();
             readMetadata();
@@ -88,8 +100,10 @@ final class TierRules {
         if (look || world.timeline().mayHaveChanged(null, null)) {
             readClocks(); // an event of the whole world may have made one jump
         }
-        changed.forEach(this::reviewObjects);
-        changed.clear();
+        if (!changed.isEmpty()) {
+            changed.forEach(this::reviewObjects);
+            changed.clear();
+        }
         for (Watched partition : partitions.values()) {
             reviewStart(partition, world.invariants().highestStart(partition.id));
             if (look && !world.invariants().isSuspended(partition.id)) {
@@ -147,7 +161,7 @@ final class TierRules {
             heads.remove(directory);
             return;
         }
-        manifests.review(log);
+        partition.reviewed = manifests.review(log);
         heads.put(directory, log.manifest());
         reviewStart(partition, log.manifest().startOffset());
     }
@@ -192,6 +206,9 @@ final class TierRules {
         Manifest manifest = heads.get(partition.directory);
         long covered = Math.max(partition.start, manifest == null ? 0 : manifest.endOffset());
         for (int broker : world.store().inSync(partition.id)) {
+            if (!LocalLog.mayBeginAfter(world.broker(broker).disks(), partition.id, covered)) {
+                continue;
+            }
             for (LocalLog log : logsOf(partition, broker)) {
                 if (log.bases().first() > covered && !world.lostWrites().isTainted(broker, partition.id)) {
                     throw Rule.BUCKET_HAS_THE_REST.broken(

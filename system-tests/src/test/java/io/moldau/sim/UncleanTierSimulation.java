@@ -40,6 +40,9 @@ final class UncleanTierSimulation implements Run {
     /** For each broker, the batches that its log has had and has not truncated, by their base offsets. */
     private final Map<Integer, NavigableMap<Long, BatchMark>> histories = new TreeMap<>();
 
+    /** For each broker, the changes of its disk that its history includes. */
+    private final Map<Integer, Long> remembered = new TreeMap<>();
+
     UncleanTierSimulation(long seed) {
         this.world = new World(seed);
         this.chance = new SplittableRandom(~seed);
@@ -142,6 +145,10 @@ final class UncleanTierSimulation implements Run {
     /** Notes what the disks have, more often than a segment can be uploaded and deleted. */
     private void remember() {
         for (SimNode node : world.brokers()) {
+            Long changes = node.disk().changes();
+            if (changes.equals(remembered.put(node.id(), changes))) {
+                continue;
+            }
             var history = histories.computeIfAbsent(node.id(), id -> new TreeMap<>());
             for (LocalLog log : logsOf(node)) {
                 List<BatchMark> marks = log.marksFrom(log.bases().first());

@@ -82,6 +82,12 @@ public final class World {
     private final Invariants invariants;
     private final History history = new History();
     private final Map<Integer, SimNode> brokers = new TreeMap<>();
+
+    /** The same brokers, for the checks after each event: to iterate over a map costs as much as a small event. */
+    private SimNode[] nodes = {};
+
+    private Object[] served = {};
+    private List<Invariants.Running> running = List.of();
     private final ReplicaView replicas = new ReplicaView(this, brokers.values());
     private final List<SimProcess> clients = new ArrayList<>();
     private final List<Runnable> checks = new ArrayList<>();
@@ -127,7 +133,7 @@ public final class World {
         clone.bootIds((machine, boots) -> name + "-" + machine + "-" + boots);
         clone.bucket = bucket;
         clone.zooKeeper.restore(zooKeeper.tree().backUp());
-        brokers.forEach((id, node) -> clone.brokers.put(id, node.copyInto(clone)));
+        brokers.forEach((id, node) -> clone.add(node.copyInto(clone)));
         return clone;
     }
 
@@ -242,9 +248,14 @@ public final class World {
         int present = brokers.size();
         for (int id = present + 1; id <= present + count; id++) {
             SimNode node = new SimNode(this, id, settings);
-            brokers.put(id, node);
+            add(node);
             node.start();
         }
+    }
+
+    private void add(SimNode node) {
+        brokers.put(node.id(), node);
+        nodes = brokers.values().toArray(SimNode[]::new);
     }
 
     /** Adds and starts brokers that have the {@link #bucket}, and look for tiered work ten times a second. */
@@ -295,7 +306,7 @@ public final class World {
 
     /** All brokers, running or not, by their ids. */
     public List<SimNode> brokers() {
-        return List.copyOf(brokers.values());
+        return List.of(nodes);
     }
 
     public SimNode broker(int id) {
@@ -459,7 +470,7 @@ public final class World {
             return;
         }
         boolean brokersChanged = false;
-        for (SimNode node : brokers.values()) {
+        for (SimNode node : nodes) {
             brokersChanged |= timeline.mayHaveChanged(node.process(), null);
             node.endIfFatal();
         }
@@ -489,28 +500,36 @@ public final class World {
     }
 
     private void setObserved(boolean now) {
-        for (SimNode node : brokers.values()) {
-            for (SimDisk disk : node.disks()) {
-                disk.setObserved(now);
-            }
+        for (SimNode node : nodes) {
+            node.setObserved(now);
         }
     }
 
+    /** The same list as long as the same processes serve. */
     private List<Invariants.Running> running() {
-        List<Invariants.Running> running = new ArrayList<>();
-        for (SimNode node : brokers.values()) {
-            Broker broker = node.broker();
-            if (broker != null) {
-                running.add(new Invariants.Running(
-                        node.id(),
-                        broker,
-                        broker.partitions(),
-                        broker.image(),
-                        node::hasFailedDisk,
-                        loop -> timeline.mayHaveChanged(node.process(), loop)));
-            }
+        boolean same = served.length == nodes.length;
+        for (int i = 0; same && i < nodes.length; i++) {
+            same = served[i] == nodes[i].broker();
+        }
+        if (!same) {
+            served = Stream.of(nodes).map(SimNode::broker).toArray();
+            running = Stream.of(nodes)
+                    .filter(node -> node.broker() != null)
+                    .map(this::running)
+                    .toList();
         }
         return running;
+    }
+
+    private Invariants.Running running(SimNode node) {
+        Broker broker = Objects.requireNonNull(node.broker());
+        return new Invariants.Running(
+                node.id(),
+                broker,
+                broker.partitions(),
+                broker::image,
+                node::hasFailedDisk,
+                loop -> timeline.mayHaveChanged(node.process(), loop));
     }
 
     /** The log end offset of a partition's leader; {@link Long#MAX_VALUE} without a leader. */

@@ -10,12 +10,14 @@ import io.moldau.sim.runtime.SimClock;
 import io.moldau.sim.runtime.SimProcess;
 import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -54,7 +56,8 @@ public final class SimObjectStore {
 
     private final Timeline timeline;
     private final SimProcess server;
-    private final NavigableMap<String, Stored> objects = new TreeMap<>();
+    private final Map<String, Stored> objects = new HashMap<>();
+    private final NavigableSet<String> keys = new TreeSet<>();
     private final Set<Unfinished> unfinished = new LinkedHashSet<>();
     private final List<Injected> faults = new ArrayList<>();
     private final List<Runnable> held = new ArrayList<>();
@@ -183,7 +186,7 @@ public final class SimObjectStore {
 
     /** The keys that begin with a prefix, in order. */
     public List<String> keys(String prefix) {
-        return List.copyOf(below(prefix).keySet());
+        return List.copyOf(below(prefix));
     }
 
     public boolean has(String key) {
@@ -202,6 +205,7 @@ public final class SimObjectStore {
     /** Creates or replaces an object at once, and returns its version. */
     public String put(String key, byte[] bytes) {
         String version = UUID.nameUUIDFromBytes(bytes).toString();
+        keys.add(key);
         objects.put(key, new Stored(new Content(bytes.clone(), version), clock().wallMs()));
         listeners.forEach(listener -> listener.accept(key));
         return version;
@@ -210,6 +214,7 @@ public final class SimObjectStore {
     /** Deletes an object at once, if it exists. */
     public void remove(String key) {
         if (objects.remove(key) != null) {
+            keys.remove(key);
             listeners.forEach(listener -> listener.accept(key));
         }
     }
@@ -245,8 +250,8 @@ public final class SimObjectStore {
                 : null;
     }
 
-    private NavigableMap<String, Stored> below(String prefix) {
-        return objects.subMap(prefix, true, prefix + Character.MAX_VALUE, false);
+    private Set<String> below(String prefix) {
+        return keys.subSet(prefix, true, prefix + Character.MAX_VALUE, false);
     }
 
     /** A token is the last name so far, after a character that says whether the next page is an empty one. */
@@ -257,8 +262,7 @@ public final class SimObjectStore {
         }
         List<Entry> entries = new ArrayList<>();
         List<String> directories = new ArrayList<>();
-        for (Map.Entry<String, Stored> object : below(prefix).entrySet()) {
-            String key = object.getKey();
+        for (String key : below(prefix)) {
             int slash = deep ? -1 : key.indexOf('/', prefix.length());
             String name = slash < 0 ? key : key.substring(0, slash + 1);
             if (name.compareTo(last) <= 0) {
@@ -268,7 +272,7 @@ public final class SimObjectStore {
                 return new Page(entries, directories, "-" + last);
             }
             if (slash < 0) {
-                Stored stored = object.getValue();
+                Stored stored = Objects.requireNonNull(objects.get(key));
                 entries.add(new Entry(key, stored.content().bytes().length, stored.modifiedMs()));
             } else {
                 directories.add(name);

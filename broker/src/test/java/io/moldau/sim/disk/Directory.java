@@ -1,7 +1,6 @@
 package io.moldau.sim.disk;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,14 +26,15 @@ final class Directory implements Node {
     @Nullable
     Node find(String path) {
         Map<String, Node> names = entries;
-        String[] steps = path.split("/", -1);
-        for (String step : Arrays.asList(steps).subList(0, steps.length - 1)) {
-            if (!(names.get(step) instanceof Directory next)) {
+        int from = 0;
+        for (int slash = path.indexOf('/'); slash >= 0; slash = path.indexOf('/', from)) {
+            if (!(names.get(path.substring(from, slash)) instanceof Directory next)) {
                 return null;
             }
             names = next.entries();
+            from = slash + 1;
         }
-        return names.get(steps[steps.length - 1]);
+        return names.get(path.substring(from));
     }
 
     /** Adds the paths of all files below this directory. */
@@ -64,6 +64,13 @@ final class Directory implements Node {
         durable.put(name, node);
     }
 
+    /** Makes each {@link #change} durable. */
+    void syncChanges() {
+        unsynced.forEach(change -> change.accept(durable));
+        unsynced.clear();
+    }
+
+    /** Makes all names durable, also those that a caller has put into the {@link #entries}. */
     void sync() {
         durable.clear();
         durable.putAll(entries);

@@ -15,12 +15,13 @@ import io.moldau.sim.runtime.Timeline;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimDisk implements Disk {
     private OpenLogs openLogs = OpenLogs.UNLIMITED;
     private AtomicInteger openFiles = new AtomicInteger();
-    private final Map<String, Integer> openByPath = new TreeMap<>();
+    private final Map<String, Integer> openByPath = new HashMap<>();
 
     /** The operations that can fail. */
     public enum Operation {
@@ -66,6 +67,7 @@ public final class SimDisk implements Disk {
     private final List<Fault> faults = new ArrayList<>();
     private long freeBytes = CAPACITY_BYTES;
     private final Set<String> locks = new HashSet<>();
+    private long changes;
     private int changesLeft = NEVER;
     private BooleanSupplier mayDie = () -> true;
     private boolean fatal;
@@ -329,6 +331,23 @@ public final class SimDisk implements Disk {
         observed = now;
     }
 
+    /** Rises whenever a process writes a file or changes a name; not with a crash or a change by hand. */
+    public long changes() {
+        return changes;
+    }
+
+    /** The first name with this end in a directory, whatever fault the disk has. */
+    public Optional<String> firstName(String directory, String suffix) {
+        if (findNode(directory) instanceof Directory found) {
+            for (String child : found.entries().keySet()) {
+                if (child.endsWith(suffix)) {
+                    return Optional.of(child);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
     /** The paths of all files, in order. */
     public List<String> paths() {
         List<String> paths = new ArrayList<>();
@@ -473,7 +492,7 @@ public final class SimDisk implements Disk {
     @Override
     public synchronized void syncDirectory(String path) throws IOException {
         check("sync", Operation.FORCE, path);
-        directory(path).sync();
+        directory(path).syncChanges();
     }
 
     @Override
@@ -503,6 +522,7 @@ public final class SimDisk implements Disk {
 
     /** Called before each change; kills the process if {@link #dieAfter} asked for it. */
     void beforeChange(String path) {
+        changes++;
         if (changesLeft != NEVER && changesLeft-- == 0) {
             changesLeft = NEVER;
             fatal = mayDie.getAsBoolean();
@@ -549,6 +569,7 @@ public final class SimDisk implements Disk {
         if (findNode(path) instanceof Inode present) {
             return present;
         }
+        changes++;
         Inode created = new Inode();
         String child = childOf(path);
         directory(parentOf(path)).change(names -> names.put(child, created));

@@ -15,7 +15,6 @@ import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,6 +24,7 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +44,7 @@ public final class Invariants {
             int id,
             Object process,
             Partitions partitions,
-            MetadataImage image,
+            Supplier<MetadataImage> image,
             BooleanSupplier diskFailed,
             Predicate<@Nullable Loop> mayHaveChanged) {}
 
@@ -74,6 +74,7 @@ public final class Invariants {
     private final Set<TopicPartition> suspended = new HashSet<>();
 
     private final Set<TopicPartition> mayBeDamaged = new HashSet<>();
+    private List<Running> reviewed = List.of();
     private boolean damageExpected;
     private boolean storeIgnored;
     private boolean allSuspended;
@@ -121,19 +122,14 @@ public final class Invariants {
     }
 
     /** Checks all changed state; the caller ensures that every loop counts as the current one. */
-    public void review(Collection<Running> running) {
+    public void review(List<Running> running) {
         if (allSuspended) {
             return;
         }
-        brokers.values().removeIf(watched -> {
-            for (Running broker : running) {
-                if (broker.process() == watched.process) {
-                    return false;
-                }
-            }
-            partitions.values().forEach(rules -> rules.onStopped(watched.id));
-            return true;
-        });
+        if (!running.equals(reviewed)) {
+            reviewed = running;
+            forgetStopped();
+        }
         if (!storeIgnored) {
             store.review();
         }
@@ -142,6 +138,16 @@ public final class Invariants {
                 brokers.computeIfAbsent(broker.id(), id -> new Watched(broker)).review(broker);
             }
         }
+    }
+
+    private void forgetStopped() {
+        brokers.values().removeIf(watched -> {
+            if (reviewed.stream().anyMatch(broker -> broker.process() == watched.process)) {
+                return false;
+            }
+            partitions.values().forEach(rules -> rules.onStopped(watched.id));
+            return true;
+        });
     }
 
     /** Checks the writes that were acknowledged since the last call. */
@@ -211,10 +217,15 @@ public final class Invariants {
     }
 
     private PartitionRules rules(TopicPartition partition) {
-        return partitions.computeIfAbsent(
-                partition,
-                id -> new PartitionRules(
-                        id, retained.getOrDefault(id.topic(), Retained.NEWEST), broker -> excused.test(broker, id)));
+        PartitionRules present = partitions.get(partition);
+        return present != null
+                ? present
+                : partitions.computeIfAbsent(
+                        partition,
+                        id -> new PartitionRules(
+                                id,
+                                retained.getOrDefault(id.topic(), Retained.NEWEST),
+                                broker -> excused.test(broker, id)));
     }
 
     /** Follows the topics in the metadata store. */
@@ -261,7 +272,7 @@ public final class Invariants {
         }
 
         void review(Running broker) {
-            image.review(broker.image());
+            image.review(broker.image().get());
             boolean first = replicas.isEmpty();
             for (PartitionShard shard : broker.partitions().shards()) {
                 if (first || broker.mayHaveChanged().test(shard.loop())) {

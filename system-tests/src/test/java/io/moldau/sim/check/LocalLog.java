@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 
 /**
@@ -39,6 +40,18 @@ public record LocalLog(SimDisk disk, TopicPartition partition, NavigableSet<Long
             }
         }
         return logs;
+    }
+
+    /** Whether a directory of that name lacks the segments up to an offset. Far cheaper than {@link #on}. */
+    public static boolean mayBeginAfter(List<SimDisk> disks, TopicPartition partition, long offset) {
+        for (SimDisk disk : disks) {
+            Optional<String> first = disk.firstName(partition.toString(), SegmentFiles.LOG);
+            if (first.isPresent()
+                    && SegmentFiles.offsetOf(first.get(), SegmentFiles.LOG).orElse(Long.MAX_VALUE) > offset) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The intact batches from an offset on. */

@@ -4,8 +4,10 @@ import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.RemoteSegment;
 import io.moldau.sim.bucket.SimObjectStore;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.zip.CRC32C;
 
@@ -24,8 +26,8 @@ public final class ManifestRules {
         this.onSegment = onSegment;
     }
 
-    /** Checks a partition of which an object has changed. */
-    public void review(BucketLog log) {
+    /** Checks a partition of which an object has changed, and returns the keys of the objects that it needs. */
+    public Set<String> review(BucketLog log) {
         Manifest now = log.manifest();
         Manifest before = latest.put(log.directory(), now);
         if (before != null
@@ -33,7 +35,8 @@ public final class ManifestRules {
                 && (now.generation() <= before.generation() || now.leaderEpoch() < before.leaderEpoch())) {
             throw Rule.MANIFEST_RISES.broken(log.directory(), head(now) + " after " + head(before));
         }
-        for (String key : log.keys()) {
+        Set<String> keys = new LinkedHashSet<>(log.keys());
+        for (String key : keys) {
             if (!bucket.has(key)) {
                 throw Rule.MANIFEST_IS_WHOLE.broken(log.directory(), key + " is missing in " + head(now));
             }
@@ -48,6 +51,7 @@ public final class ManifestRules {
             next = segment.endOffset();
         }
         requireAt(log, next, Math.max(now.startOffset(), now.endOffset()), "the end of " + head(now));
+        return keys;
     }
 
     /** The partition has no manifest any more: its next one begins anew. */
@@ -57,8 +61,9 @@ public final class ManifestRules {
 
     @SuppressWarnings("ArrayEquals") // see the map
     private void reviewContent(BucketLog log, RemoteSegment segment) {
-        byte[] bytes = bucket.bytes(log.keyOf(segment));
-        if (checked.put(log.keyOf(segment), bytes) == bytes) {
+        String key = log.keyOf(segment);
+        byte[] bytes = bucket.bytes(key);
+        if (checked.put(key, bytes) == bytes) {
             return;
         }
         CRC32C crc = new CRC32C();

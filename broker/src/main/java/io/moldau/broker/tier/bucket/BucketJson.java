@@ -38,6 +38,20 @@ public final class BucketJson {
         void visit(ObjectNode parent, String name, String absent) throws IOException;
     }
 
+    /** The fields of each record that are {@link Added}, or may contain such a field: reflection is slow. */
+    private static final ClassValue<List<RecordComponent>> FIELDS = new ClassValue<>() {
+        @Override
+        protected List<RecordComponent> computeValue(Class<?> type) {
+            return !type.isRecord()
+                    ? List.of()
+                    : Arrays.stream(type.getRecordComponents())
+                            .filter(field -> field.isAnnotationPresent(Added.class)
+                                    || field.getType().isRecord()
+                                    || field.getType() == List.class)
+                            .toList();
+        }
+    };
+
     private BucketJson() {}
 
     public static byte[] write(Record value) {
@@ -106,8 +120,8 @@ public final class BucketJson {
             for (JsonNode element : node) {
                 eachAdded(element, list.getActualTypeArguments()[0], action);
             }
-        } else if (type instanceof Class<?> record && record.isRecord() && node instanceof ObjectNode object) {
-            for (RecordComponent field : record.getRecordComponents()) {
+        } else if (type instanceof Class<?> record && node instanceof ObjectNode object) {
+            for (RecordComponent field : FIELDS.get(record)) {
                 Added added = field.getAnnotation(Added.class);
                 if (added != null) {
                     action.visit(object, field.getName(), added.value());
