@@ -109,4 +109,17 @@ class BegunAnewStoriesTest {
 
         assertThat(alarms(node)).isEmpty();
     }
+
+    @Test
+    void aLogThatEndsBelowItsStoredHighWatermarkRaisesTheAlarm() {
+        SimNode node = startWith(1);
+        world.runFor(10_000);
+        world.invariants().suspend();
+        String last = node.disk().paths().stream()
+                .filter(path -> path.startsWith("orders-0/") && path.endsWith(".log"))
+                .max(String::compareTo)
+                .orElseThrow();
+        restart(node, () -> world.diskMistakes().remove(1, 0, last));
+        assertThat(alarms(node)).singleElement().asString().contains("orders-0");
+    }
 }

@@ -12,6 +12,7 @@ import io.moldau.broker.log.producer.ProducerStates;
 import io.moldau.broker.log.producer.SnapshotFiles;
 import io.moldau.broker.log.recovery.CorruptTail;
 import io.moldau.broker.log.recovery.IndexCheck;
+import io.moldau.broker.log.recovery.IntactRest;
 import io.moldau.broker.log.recovery.SegmentRecovery;
 import io.moldau.broker.log.recovery.StaleFiles;
 import io.moldau.broker.log.segment.BatchCursor;
@@ -197,6 +198,9 @@ public final class LogLoader {
         long durable = clean ? endOffset : Math.min(endOffset, recoveryPoint);
         context.dir().recoveryPoints().set(context.partition(), durable);
         long highWatermark = context.dir().highWatermarks().get(context.partition(), 0);
+        if (highWatermark > endOffset) {
+            context.dir().shortLogs().add(context.partition());
+        }
         // The entry lists the log.
         context.dir().highWatermarks().set(context.partition(), highWatermark);
         boolean epochsChanged = storedEpochs == null || !storedEpochs.equals(epochs.entries());
@@ -390,12 +394,14 @@ public final class LogLoader {
                 }
                 if (corruptTail != null) {
                     LOG.warn("{} in {}: {}", context.partition(), context.dir(), corruptTail);
-                    if (next != null || !corruptTail.tornWrite()) {
+                    IntactRest rest = IntactRest.find(
+                            context.disk(), corruptTail, next == null ? Long.MAX_VALUE : next.baseOffset());
+                    if (next != null || rest != null || !corruptTail.tornWrite()) {
                         markLostWrites(context);
                     }
                     // Drop the later segments first: if the process dies in between, the next startup still finds the
                     // damage.
-                    dropAfter(context, segments, i);
+                    dropAfter(context, segments, i, rest);
                     segment.cutAt(corruptTail.position());
                 }
                 if (segments.after(i) != null) {
@@ -475,9 +481,10 @@ public final class LogLoader {
     }
 
     /** Takes the segments after damage from the log. */
-    private static void dropAfter(LogContext context, SegmentList segments, int index) throws IOException {
+    private static void dropAfter(LogContext context, SegmentList segments, int index, @Nullable IntactRest rest)
+            throws IOException {
         List<Segment> severed = segments.removeFrom(index + 1);
-        SeveredSegments.setAside(context, readTopicId(context), severed);
+        SeveredSegments.setAside(context, readTopicId(context), rest, severed);
         for (Segment lost : severed) {
             delete(context.disk(), lost);
         }

@@ -5,6 +5,7 @@ import io.moldau.broker.log.checkpoint.StrayNote;
 import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.directory.PartitionDirectory;
 import io.moldau.broker.log.disk.Disk;
+import io.moldau.broker.log.recovery.IntactRest;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.protocol.wire.Uuid;
@@ -15,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The segments behind damage that recovery has found. With them the log would have a hole, but they may be the only copy
+ * The batches and segments behind damage that recovery has found. With them the log would have a hole, but they may be the only copy
  * of acknowledged records, so they become a stray.
  */
 final class SeveredSegments {
@@ -23,16 +24,23 @@ final class SeveredSegments {
 
     private SeveredSegments() {}
 
-    /** Moves the records of these segments to a new directory, durably, and leaves their indexes. Blocks. */
-    static void setAside(LogContext context, @Nullable Uuid topicId, List<Segment> severed) throws IOException {
+    /**
+     * Moves the records of these segments to a new directory, durably, and leaves their indexes. Blocks.
+     *
+     * @param rest of the damaged segment; it is copied
+     */
+    static void setAside(LogContext context, @Nullable Uuid topicId, @Nullable IntactRest rest, List<Segment> severed)
+            throws IOException {
         List<Segment> filled =
                 severed.stream().filter(segment -> segment.sizeInBytes() > 0).toList();
-        if (filled.isEmpty()) {
+        if (filled.isEmpty() && rest == null) {
             return;
         }
         Disk disk = context.disk();
-        long start = filled.stream().mapToLong(Segment::baseOffset).min().orElseThrow();
-        String reason = "the log was damaged before offset " + start + ", and these are only the segments behind that";
+        long start = rest != null
+                ? rest.baseOffset()
+                : filled.stream().mapToLong(Segment::baseOffset).min().orElseThrow();
+        String reason = "the log was damaged before offset " + start + ", and these are only the records behind that";
         String stray = PartitionDirectory.strayName(
                 context.partition(), context.services().random());
         disk.createDirectory(stray);
@@ -41,6 +49,9 @@ final class SeveredSegments {
             PartitionMetadataFile.write(disk, stray, topicId);
         }
         new StrayNote(context.partition(), context.clock().wallMs(), start, true, reason).write(disk, stray);
+        if (rest != null) {
+            rest.copyTo(disk, SegmentFiles.path(stray, start, SegmentFiles.LOG));
+        }
         for (Segment segment : filled) {
             segment.abandon();
             disk.rename(segment.logPath(), SegmentFiles.path(stray, segment.baseOffset(), SegmentFiles.LOG));

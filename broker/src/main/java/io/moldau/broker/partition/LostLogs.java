@@ -28,7 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The partitions that this broker leads with an empty log in place of a lost one, and their alarm. A file in the log
+ * The partitions that this broker leads with an empty log in place of a lost one, or with a log that is known to have
+ * lost its end, and their alarm. A file in the log
  * directory lists them, so the alarm outlives a restart. It ends when an operator deletes the file, or when a mounted
  * volume hides it. Owned by the store's loop.
  */
@@ -47,7 +48,7 @@ public final class LostLogs {
     private final Alarms alarms;
     private final Loop loop;
 
-    /** The empty logs that have replaced missing ones, until their partitions have a leader. */
+    /** The empty logs that have replaced missing ones, and the short ones, until their partitions have a leader. */
     private final Set<TopicPartition> replaced = new HashSet<>();
 
     /** Listed before their partitions have a leader: one from the ISR shows that nothing is lost. */
@@ -74,6 +75,7 @@ public final class LostLogs {
     public void start(boolean lostWrites, Background background, Runnable done) {
         mayLackLogs = lostWrites;
         List<LogDir> directories = store.directories();
+        directories.forEach(dir -> replaced.addAll(dir.shortLogs()));
         background.run(() -> directories.stream().map(LostLogs::read).toList(), loop, (found, error) -> {
             for (int i = 0; i < directories.size(); i++) {
                 var listing = new Listing(directories.get(i), background);
@@ -132,7 +134,13 @@ public final class LostLogs {
         }
         Listing listing = leader >= 0 && replaced.remove(log.partition()) && leads ? lost.get(log.dir()) : null;
         if (listing != null) {
-            LOG.error("{} has lost its log, and no other replica has one: it leads with an empty log", log.partition());
+            if (log.dir().shortLogs().contains(log.partition())) {
+                LOG.warn("{} leads with a log that has lost its last acknowledged records", log.partition());
+            } else {
+                LOG.error(
+                        "{} has lost its log, and no other replica has one: it leads with an empty log",
+                        log.partition());
+            }
             listing.partitions.add(log.partition());
             listing.onChange();
         }
@@ -176,7 +184,7 @@ public final class LostLogs {
                 ALARM,
                 Alarm.Level.WARNING,
                 named + (count == 1 ? "" : " and " + (count - 1) + " more")
-                        + ": begun anew with an empty log, so the records that only this broker had are missing",
+                        + ": begun anew with an empty or shortened log, so records that only this broker had are missing",
                 "If a volume is not mounted, stop the broker, move the new files away, mount it and start the broker."
                         + " To accept the loss, delete " + String.join(" and ", files)
                         + ", the list of these partitions.");

@@ -521,4 +521,25 @@ class DamageTest {
             assertThat(fixture.log().endOfEpoch(0)).as("missing: " + missing).isEqualTo(new EpochEnd(0, 20));
         }
     }
+
+    @Test
+    void theIntactBatchesBehindADamagedOneBecomeAStray() throws IOException {
+        SimDisk disk = logDirectory(false);
+        disk.delete("recovery-point-offset-checkpoint");
+        int batchBytes = Batches.of(2, FIRST_TIMESTAMP, 77, 0, 0).sizeInBytes();
+        for (String path : files(disk, ".log")) {
+            byte[] whole = disk.bytes(path);
+            for (int at : new int[] {RecordBatch.LENGTH_AT + 1, RecordBatch.MAGIC_AT, batchBytes - 1}) {
+                SimDisk damaged = copyWith(disk, path, bytes -> {
+                    bytes[at] ^= 8;
+                    return bytes;
+                });
+                fixture(damaged).open();
+                assertThat(files(damaged, "-stray/%020d.log".formatted(baseOf(path) + 2)).stream()
+                                .map(damaged::bytes))
+                        .as("byte %d of %s", at, path)
+                        .containsExactly(Arrays.copyOfRange(whole, batchBytes, whole.length));
+            }
+        }
+    }
 }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,8 @@ public final class LogDir {
     private volatile boolean lostWrites;
 
     private volatile boolean wasAbsent;
+
+    private final Set<TopicPartition> shortLogs = ConcurrentHashMap.newKeySet();
 
     /**
      * Reads the directory's checkpoints.
@@ -218,6 +221,11 @@ public final class LogDir {
     /** Whether records may be missing although the controller counts this broker as in sync. */
     public boolean hasLostWrites() {
         return lostWrites;
+    }
+
+    /** The logs that ended below their stored high watermark when they were opened. Any thread may add one. */
+    public Set<TopicPartition> shortLogs() {
+        return shortLogs;
     }
 
     /**
