@@ -137,6 +137,53 @@ class TierStrayStoriesTest {
         write();
         BucketLog before = remote();
         SimNode broker = world.broker(1);
+        damageOldestSegment(broker);
+        world.runUntil(() -> world.endOffset("orders", 0) == before.manifest().endOffset(), LIMIT_MS, "a leader");
+
+        assertAdoptionKeepsTheOldest(
+                commands.strays().stream()
+                        .filter(each -> each.startOffset() > 0)
+                        .findFirst()
+                        .orElseThrow(),
+                before);
+    }
+
+    @Test
+    void aFailoverRightAfterAnAdoptionKeepsTheBucketsOlderRecords() {
+        begin(2);
+        world.operator().configure("orders", "local.retention.ms", "600000");
+        world.operator().configure("orders", "local.retention.bytes", "1000000");
+        world.runUntil(world.operator()::isDone, LIMIT_MS, "the setting");
+        write();
+        write();
+        write();
+        BucketLog before = remote();
+        SimNode broker = world.broker(1);
+        damageOldestSegment(broker);
+        world.runUntil(() -> world.store().inSync(before.partition()).size() == 2, LIMIT_MS, "both replicas");
+        StoredLog stray = commands.strays().stream()
+                .filter(each -> each.startOffset() > 0)
+                .findFirst()
+                .orElseThrow();
+
+        world.bucket().inject(BucketFault.FAILING, request -> request.kind().writes());
+        commands.adopt(stray);
+        world.runUntil(() -> world.store().inSync(before.partition()).size() == 2, LIMIT_MS, "the follower's copy");
+        broker.hold();
+        world.bucket().heal();
+        write();
+        broker.start();
+        write();
+        commands.confirm();
+        write();
+
+        assertThat(remote().manifest().startOffset()).isEqualTo(stray.startOffset());
+        assertThat(world.bucket().keys())
+                .contains(before.keyOf(before.segments().get(0)));
+        assertThat(inBucket().startOffset()).isZero();
+    }
+
+    private void damageOldestSegment(SimNode broker) {
         broker.kill();
         String oldest = broker.disk().paths().stream()
                 .filter(path -> path.startsWith("orders-0/") && path.endsWith(".log"))
@@ -149,14 +196,6 @@ class TierStrayStoriesTest {
         broker.disk().remove(OffsetCheckpoint.RECOVERY_POINTS);
         broker.start();
         world.runUntil(() -> broker.alarms().isRaised(StrayAlarm.NAME), LIMIT_MS, "the alarm");
-        world.runUntil(() -> world.endOffset("orders", 0) == before.manifest().endOffset(), LIMIT_MS, "a leader");
-
-        assertAdoptionKeepsTheOldest(
-                commands.strays().stream()
-                        .filter(each -> each.startOffset() > 0)
-                        .findFirst()
-                        .orElseThrow(),
-                before);
     }
 
     private void assertAdoptionKeepsTheOldest(StoredLog stray, BucketLog before) {

@@ -288,10 +288,12 @@ public final class FollowerLog {
 
     /**
      * Whether the replica should skip what the bucket has, although the leader may still have it. One that is in sync
-     * must not: producers would wait for the store.
+     * must not: producers would wait for the store. Nor does one of an unconfirmed topic: after an adoption the bucket may
+     * still have the replaced history.
      */
     public boolean prefersTail() {
         return !wasInSync
+                && !log.config().isUnconfirmed()
                 && log.sizeInBytes() == 0
                 && TopicTiering.of(log.config()).enabled();
     }

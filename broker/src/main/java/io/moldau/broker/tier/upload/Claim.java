@@ -132,7 +132,10 @@ final class Claim implements Duty {
             boolean isAdopted = replica.partition().continuity().isAdopted();
             boolean agrees = found == null
                     || manifests.obstacle() != null
-                    || (!isAdopted && !mayShareEpochs(found) && commonEnd(found) >= found.endOffset());
+                    || (!isAdopted
+                            && !mayHaveAdoptedStart(found)
+                            && !mayShareEpochs(found)
+                            && commonEnd(found) >= found.endOffset());
             CompletableFuture<?> agreed = found == null || agrees
                     ? completedFuture(null)
                     : agree(found)
@@ -206,7 +209,7 @@ final class Claim implements Duty {
                         : completedFuture(commonEnd(found)))
                 .thenCompose(common -> agree(found, common));
         if (!replica.partition().continuity().isAdopted()) {
-            return compared.get();
+            return mayHaveAdoptedStart(found) ? agree(found, -1) : compared.get();
         }
         return adoptedFrom(found)
                 .thenCompose(
@@ -225,6 +228,11 @@ final class Claim implements Duty {
                 && !log.tier().hasRemoteRecords()
                 && log.logStartOffset() != start
                 && Lineage.heldFrom(found, log.epochs().entries(), start) <= log.logStartOffset();
+    }
+
+    /** Whether the log may be the copy of an adopted one, whose leader has failed before it could change the manifest. */
+    private boolean mayHaveAdoptedStart(Manifest found) {
+        return log.config().isUnconfirmed() && log.orderedStartOffset() > found.startOffset() && startsElsewhere(found);
     }
 
     /** Whether the log may have other records than the bucket in the same leader epoch, which checksums would show. */
