@@ -541,4 +541,19 @@ class FaultsTest {
     static void printTable() {
         TABLE.print(Format.TEXT, System.out);
     }
+
+    @Test
+    void aMoveFromALeaderWithoutItsOldestRecordsNamesThatCause() {
+        DescribedCluster cluster = new DescribedCluster();
+        cluster.topic("orders", List.of(1, 2, 3), List.of(1, 2));
+        cluster.reassignments.put(ORDERS, new Reassignment(List.of(1, 2, 3), List.of(3), List.of(1)));
+        cluster.laggingReplicas.add(new LaggingReplica(ORDERS, 3, 500, 500, NOW));
+        cluster.raise(1, new Alarm("oldest-records-missing", Alarm.Level.WARNING, "orders-0 lacks some", "Restore."));
+
+        assertThat(Check.examine(cluster.facts(), List.of(HealthCheck.STUCK_REASSIGNMENT)))
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.remedy())
+                        .contains("oldest-records-missing", "broker 1")
+                        .doesNotContain("throttle"));
+    }
 }

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The reasons why a cluster is not healthy: something has failed. */
 enum HealthCheck implements Check {
@@ -310,6 +311,7 @@ enum HealthCheck implements Check {
     STUCK_REASSIGNMENT {
         @Override
         public void examine(Facts facts, Findings findings) {
+            Map<TopicPartition, PartitionDescription> partitions = facts.partitions();
             facts.reassignments()
                     .forEach((name, moving) -> moving.adding().forEach(broker -> {
                         boolean stuck = facts.laggingReplicas().stream()
@@ -322,13 +324,21 @@ enum HealthCheck implements Check {
                                     name + " is to move to broker " + broker + ", which "
                                             + (stuck ? "copies no records" : absence(broker, facts)),
                                     "the reassignment does not end, and other changes of the partition wait for it",
-                                    (stuck
-                                                    ? "raise the replication throttle if there is one, "
-                                                            + lookAt(broker, facts)
-                                                    : revive(broker, facts))
+                                    (stuck ? unblock(partitions.get(name), broker, facts) : revive(broker, facts))
                                             + ", or cancel the move: moldau partition reassign --cancel");
                         }
                     }));
+        }
+
+        /** A new replica copies from the leader's start, and no reader passes missing records. */
+        private String unblock(@Nullable PartitionDescription partition, int broker, Facts facts) {
+            String missing = "oldest-records-missing";
+            return partition != null
+                            && facts.alarms(partition.leader()).stream()
+                                    .anyMatch(alarm -> alarm.name().equals(missing))
+                    ? "first end the alarm " + missing + " of the leader, broker " + partition.leader()
+                            + ", since no replica can copy a log that lacks its start"
+                    : "raise the replication throttle if there is one, " + lookAt(broker, facts);
         }
     };
 
