@@ -91,9 +91,17 @@ final class SequenceRules {
         requireListed(setAside);
         if (asksHealth || (setAside.isEmpty() && !isAlarmed())) {
             requireReported(hidden.stream()
-                    .filter(record -> !operations.isWrittenOff(record))
+                    .filter(record -> !operations.isWrittenOff(record) || isInHole(record))
                     .toList());
         }
+    }
+
+    /** Whether the leader's log spans the offset and has no record there: that shows the loss, whatever else is gone. */
+    private boolean isInHole(Owed record) {
+        return !isOffline
+                && !served.containsKey(record.offset())
+                && record.offset() >= world.replicas().startOffset(ID)
+                && record.offset() < world.replicas().endOffset(ID);
     }
 
     private boolean isBelowStartOnFollower(Owed record) {
