@@ -233,4 +233,37 @@ class RemovalStoriesTest {
         until(() -> world.store().inSync(ORDERS).size() == 2, "both replicas");
         assertGoneFrom(3);
     }
+
+    private void writeOneLargeSegment() {
+        start("plain");
+        world.operator().configure(TOPIC, "segment.bytes", "10000000");
+        until(world.operator()::isDone, "the setting");
+        world.runFor(500);
+        SimWriter writer =
+                world.writer(TOPIC, 1, SimWriter.Acks.ALL).upTo(40_000).unchecked();
+        until(() -> writer.acknowledged() > 1_500, "records");
+        writer.finish();
+        until(writer::isDone, "the last record");
+        assertThat(bytes(2, LOG)).isGreaterThan(1 << 20);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theLastOtherCopyOfALargeLogIsComparedWhole(boolean damaged) {
+        writeOneLargeSegment();
+        if (damaged) {
+            String path = segments(1, LOG).get(0);
+            byte[] content = world.broker(1).disk().bytes(path).clone();
+            content[content.length / 4] ^= 1;
+            SimNode leader = world.broker(1);
+            leader.stop();
+            until(() -> !leader.isRunning(), "a clean stop");
+            leader.disk().put(path, content);
+            leader.ensureRunning();
+        }
+        long before = bytes(2, LOG);
+        reassign(1);
+        world.runFor(5_000);
+        assertThat(bytes(2, "orders-0")).isEqualTo(damaged ? before : 0);
+    }
 }

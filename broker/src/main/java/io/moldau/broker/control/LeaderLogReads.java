@@ -134,6 +134,11 @@ public final class LeaderLogReads implements LeaderLog.Source {
             return state.restartEpoch();
         }
 
+        @Override
+        public List<Integer> isr() {
+            return state.isr();
+        }
+
         /** The order is read after the start, which retention may raise in between. */
         @Override
         public CompletableFuture<Bounds> bounds() {

@@ -102,14 +102,31 @@ public final class LogHead {
         try {
             int passed = new Retention(rules, state.start(), Long.MAX_VALUE, nowMs, segments.sizeInBytes())
                     .countDeletable(segments, cursor);
-            // The replicas' segments end at different offsets, so retention leaves each another part of one.
-            return passed < segments.size()
-                    && segments.get(passed).endOffset() <= offset
-                    && segments.get(passed).baseOffset() < state.end();
+            if (passed == segments.size() || segments.get(passed).baseOffset() >= Math.min(offset, state.end())) {
+                return false;
+            }
+            return segments.get(passed).endOffset() <= offset || !isDueBelow(passed, offset, rules, nowMs);
         } catch (CorruptSegmentException | IOException e) {
             state.integrity().onFailure("retention of", e);
             return true;
         }
+    }
+
+    /** Whether retention would delete a segment if it ended at an offset within it, as another replica's may. */
+    private boolean isDueBelow(int index, long offset, TopicConfig.Retention rules, long nowMs) throws IOException {
+        SegmentList segments = state.segments();
+        Segment segment = segments.get(index);
+        long bytesLeft = segments.all().stream()
+                        .skip(index)
+                        .mapToLong(Segment::sizeInBytes)
+                        .sum()
+                - segment.endPositionBelow(cursor, offset);
+        if (rules.maxBytes() >= 0 && bytesLeft >= rules.maxBytes()) {
+            return true;
+        }
+        return rules.maxAgeMs() >= 0
+                && (!segment.seekTimestamp(cursor, nowMs - rules.maxAgeMs(), state.start())
+                        || cursor.batch().baseOffset() >= offset);
     }
 
     private static boolean hasLimits(TopicConfig.Retention rules) {

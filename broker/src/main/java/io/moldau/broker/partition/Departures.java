@@ -123,7 +123,7 @@ final class Departures {
                 end.accept(() -> retry(departure, "no other broker is known to lead"));
                 return;
             }
-            CompletableFuture<?> unused = LogComparison.of(departure.replica.log(), leader)
+            CompletableFuture<?> unused = LogComparison.of(departure.replica.log(), leader, departure.replica.adding())
                     .whenComplete((verdict, error) -> end.accept(() -> {
                         if (error == null) {
                             report(departure, verdict);

@@ -54,6 +54,9 @@ public interface LeaderLog {
     /** See {@link PartitionState#restartEpoch}. */
     int restartEpoch();
 
+    /** The in-sync replicas, with the leader. */
+    List<Integer> isr();
+
     CompletableFuture<Bounds> bounds();
 
     /** The batches from an offset on, from the disk or the bucket; none at the high watermark or above. */

@@ -105,11 +105,11 @@ final class LeaderStart {
     /** Why the follower must not drop its records, which all lie below the leader's start at {@code offset}; or null. */
     @Nullable
     String againstRestartAt(long offset, long nowMs) {
-        return explains
-                        && log.sizeInBytes() > 0
+        return log.sizeInBytes() > 0
                         && orderedPartOf(offset) < log.endOffset()
                         && log.head().keepsRecordsBelow(offset, log.config().retention(), nowMs)
-                ? "the leader's log starts at offset " + offset + ", and no order has deleted the records before it"
+                ? "the leader's log starts at offset " + offset
+                        + ", and no order is known to have deleted the records before it"
                 : null;
     }
 

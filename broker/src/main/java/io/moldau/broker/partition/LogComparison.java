@@ -24,16 +24,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds out whether the leader has the records of a log that no replica uses, by the offsets, epochs and checksums of
  * batches. It compares a small log whole, and a larger one at the ends of each epoch and at the ends and the middle of
- * each segment: histories that have parted never meet again, and files go missing whole. Used once, on the log's loop.
+ * each segment: histories that have parted never meet again, and files go missing whole. Samples miss damage, so it
+ * reads all of a large log too, slowly, if no other replica could repair the leader's. Used once, on the log's loop.
  */
 final class LogComparison {
     private static final int WINDOW_BYTES = 64 << 10;
     private static final int SMALL_LOG_BYTES = 1 << 20;
     private static final long NONE = -1;
 
+    /** Between two windows of a large log that is read whole: at most 16 MiB a second. */
+    private static final long PAUSE_MS = 4;
+
     private final Log log;
     private final LogContext context;
     private final LeaderLog leader;
+    private final boolean isLastSpare;
     private final NavigableSet<Long> samples = new TreeSet<>();
     private final CompletableFuture<Disposal> verdict = new CompletableFuture<>();
     private long leaderEnd;
@@ -43,15 +48,20 @@ final class LogComparison {
 
     private long compactedEnd;
 
-    private LogComparison(Log log, LeaderLog leader) {
+    private LogComparison(Log log, LeaderLog leader, List<Integer> added) {
         this.log = log;
         this.context = log.integrity().context();
         this.leader = leader;
+        this.isLastSpare = leader.isr().size() == 1 && !added.containsAll(leader.isr());
     }
 
-    /** Fails if the leader cannot show its records now, or the log cannot be read. */
-    static CompletableFuture<Disposal> of(Log log, LeaderLog leader) {
-        var comparison = new LogComparison(log, leader);
+    /**
+     * Fails if the leader cannot show its records now, or the log cannot be read.
+     *
+     * @param added the replicas that have only just copied the partition, and have checked each batch on the way
+     */
+    static CompletableFuture<Disposal> of(Log log, LeaderLog leader, List<Integer> added) {
+        var comparison = new LogComparison(log, leader, added);
         comparison.after(leader.bounds(), comparison::begin);
         return comparison.verdict;
     }
@@ -89,7 +99,7 @@ final class LogComparison {
     }
 
     private void continueAt(long from) {
-        Long offset = log.sizeInBytes() <= SMALL_LOG_BYTES ? Long.valueOf(from) : samples.ceiling(from);
+        Long offset = isLastSpare || log.sizeInBytes() <= SMALL_LOG_BYTES ? Long.valueOf(from) : samples.ceiling(from);
         if (offset == null || offset >= log.endOffset()) {
             conclude();
             return;
@@ -168,7 +178,14 @@ final class LogComparison {
                     ErrorCode.OFFSET_NOT_AVAILABLE,
                     "the leader does not serve offset " + own.get(0).lastOffset() + " yet");
         }
-        continueAt(next);
+        if (isLastSpare && log.sizeInBytes() > SMALL_LOG_BYTES) {
+            long from = next;
+            var paused = new CompletableFuture<Long>();
+            context.loop().schedule(PAUSE_MS, () -> paused.complete(from));
+            after(paused, this::continueAt);
+        } else {
+            continueAt(next);
+        }
     }
 
     /** @param other the leader's first batch that does not end before {@code mine} */

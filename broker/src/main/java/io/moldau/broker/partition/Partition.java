@@ -48,6 +48,8 @@ public final class Partition {
     /** The state in which this replica is to lead, while it waits for the bucket as a follower without a leader. */
     private @Nullable PartitionState awaited;
 
+    private List<Integer> adding = List.of();
+
     /** @param onDiverged receives this replica when it has stopped following, and needs an empty log */
     Partition(Log log, PartitionPorts ports, Consumer<Divergence> onDiverged) {
         this.ports = ports;
@@ -101,6 +103,11 @@ public final class Partition {
     /** Fetches of this kind of reader that wait for the partition to change. */
     public FetchWaiters waiters(Reader reader) {
         return parked.of(reader);
+    }
+
+    /** The replicas that a reassignment was adding when this one took its last role. */
+    List<Integer> adding() {
+        return adding;
     }
 
     ParkedRequests parked() {
@@ -183,6 +190,7 @@ public final class Partition {
             } else {
                 becomeLeader(assigned);
             }
+            adding = assigned.adding();
             log.hold(false);
             return ErrorCode.NONE;
         } catch (ApiException e) {

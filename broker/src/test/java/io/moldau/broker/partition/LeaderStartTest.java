@@ -12,6 +12,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a follower with ten segments of one record does when its leader's log starts later. */
 class LeaderStartTest {
@@ -98,5 +100,20 @@ class LeaderStartTest {
 
         take(6, 6);
         assertLog(6, 4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLogBelowASilentLeadersStartGoesOnlyIfThatStartHasRisen(boolean hasRisen) {
+        follow();
+        if (hasRisen) {
+            take(0, UNSAID);
+        }
+        fixture.loopOf(ZERO).execute(() -> follower().restartAt(20));
+        fixture.scheduler.runReady();
+        assertThat(log().sizeInBytes()).isZero();
+        assertThat(fixture.disk.paths())
+                .filteredOn(path -> path.contains("-stray/") && path.endsWith(".log"))
+                .hasSize(hasRisen ? 0 : 10);
     }
 }

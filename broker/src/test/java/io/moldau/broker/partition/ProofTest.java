@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a replica with three acknowledged records of leader epoch 4 does with each kind of evidence. */
@@ -81,6 +82,11 @@ class ProofTest {
             implements LeaderLog {
         Leader(Bounds offsets, List<Batch> batches, int uncleanEpoch) {
             this(offsets, batches, uncleanEpoch, -1);
+        }
+
+        @Override
+        public List<Integer> isr() {
+            return List.of(2, 3);
         }
 
         @Override
@@ -361,5 +367,28 @@ class ProofTest {
         fixture.describe(ZERO, 6, 2, List.of(2));
         assertThat(fixture.disk.exists("topic-0")).isFalse();
         assertThat(strays()).hasSize(restartEpoch == 5 ? 1 : 0);
+    }
+
+    /** One segment has three old records, then three batches of 1,000 bytes that do not expire. */
+    @ParameterizedTest
+    @CsvSource({"1, -1, 3, 0", "1, -1, 4, 1", "-1, 1500, 4, 0", "-1, 1500, 5, 1"})
+    void retentionExplainsOnlyThePartOfASegmentThatItCovers(long ms, long bytes, long start, int kept)
+            throws IOException {
+        fixture.with("retention.ms", ms)
+                .with("retention.bytes", bytes)
+                .with("segment.ms", Long.MAX_VALUE)
+                .restart();
+        fixture.follow(ZERO, TOPIC_ID, 4, BROKER, ALONE, ALONE);
+        List<Batch> batches = new ArrayList<>();
+        for (int offset = 3; offset < 6; offset++) {
+            var batch = Batches.ofSize(1_000, 1L << 50);
+            fixture.append(ZERO, batch, 1, 0);
+            batches.add(new Batch(offset, offset, 4, batch.crc(), false));
+        }
+        fixture.scheduler.advance(10);
+        assertThat(fixture.find(ZERO).log().segmentCount()).isOne();
+        moveTo(new Bounds(start, -1, 6), -1, batches.toArray(Batch[]::new));
+        assertThat(fixture.disk.exists("topic-0")).isFalse();
+        assertThat(strays()).hasSize(kept);
     }
 }
