@@ -6,6 +6,7 @@ import io.moldau.broker.api.cluster.QuorumCalls;
 import io.moldau.broker.api.control.QuorumOnly;
 import io.moldau.broker.api.control.QuorumSendHandler;
 import io.moldau.broker.api.security.RefusedApi;
+import io.moldau.broker.control.CalledHosts;
 import io.moldau.broker.control.QuorumChannels;
 import io.moldau.broker.control.quorum.QuorumLog;
 import io.moldau.broker.log.disk.DirectoryLock;
@@ -22,6 +23,7 @@ import io.moldau.broker.security.credentials.BrokerUsers;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
 import io.moldau.config.QuorumConfig;
+import io.moldau.config.QuorumListener;
 import io.moldau.controller.membership.BrokerLifecycle;
 import io.moldau.controller.migration.MigratingStore;
 import io.moldau.controller.store.MetadataStore;
@@ -36,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The broker's listeners need settings, credentials and ACLs from the store, and the store needs the inter-broker
  * listener. So a provisional server binds that listener first, with the static configuration and for the quorum alone.
- * It hands the port to the broker's server, and keeps the connections that it has.
+ * It hands the port to the broker's server, and keeps the connections that it has. A listener that the broker lacks
+ * stays with that server.
  */
 final class QuorumGraph implements Part {
 
@@ -61,17 +65,25 @@ final class QuorumGraph implements Part {
     private final ApiHandler<?> handler;
     private final SocketServer provisional;
     private final DirectoryLock lock;
+    private final boolean keepsPort;
+    private final Optional<CalledHosts> callers;
     private volatile @Nullable String clusterId;
 
     /** Blocks. */
-    private QuorumGraph(BrokerConfig config, BrokerPorts ports) throws IOException {
+    private QuorumGraph(BrokerConfig broker, BrokerPorts ports) throws IOException {
+        BrokerConfig config = QuorumListener.viewOf(broker);
+        Endpoint configured = config.network().interBroker().orElseThrow();
+        Endpoint bound = configured.port() == 0 ? onFreePort(configured, ports) : configured;
+        this.keepsPort = broker.isQuorumOnly() || !broker.network().listeners().contains(configured);
         this.ports = ports;
         this.clusterId =
                 BrokerIdentity.read(ports.disks(), config.brokerId(), null).clusterId();
         ListenerPlugins plugins = new ListenerPlugins(ports.security(), ports.plugins(), false);
-        this.users = new BrokerUsers(config, listener -> plugins.interBroker(config, config.settings(), listener));
-        this.listeners = new Listeners(
-                config, List.of(config.network().interBroker().orElseThrow()), users, plugins, ports.clock());
+        BrokerUsers members = usersOf(config, plugins);
+        // The store gets only the users of the inter-broker listener: every listener accepts what is stored.
+        this.users =
+                broker.network().interBrokerListener().equals(bound.listener()) ? members : usersOf(broker, plugins);
+        this.listeners = new Listeners(config, List.of(bound), members, plugins, ports.clock());
         RpcOptions options = new RpcOptions(
                 QuorumOnly.CLIENT_ID,
                 DIAL_TIMEOUT_MS,
@@ -81,10 +93,16 @@ final class QuorumGraph implements Part {
                 listeners.interBroker());
         Dialer dialer = new Dialer(ports.transport(), ports.clock(), ports.controllerLoop(), options);
         Disk disk = QuorumLog.locate(ports.disks());
-        this.quorum = new Quorum(
-                context(config, ports, disk, new QuorumChannels(dialer, () -> clusterId)),
-                ports.engines(),
-                config.hangTimeoutMs());
+        QuorumChannels channels = new QuorumChannels(dialer, () -> clusterId);
+        // No firewall knows a port that the operator has not chosen.
+        this.callers = configured.port() == 0 && !bound.security().hasSasl()
+                ? Optional.of(new CalledHosts(
+                        channels::hosts,
+                        ports.security()::addressesOf,
+                        ports.security().waitingThreads("quorum-hosts"),
+                        ports.controllerLoop()))
+                : Optional.empty();
+        this.quorum = new Quorum(context(config, bound, disk, channels), ports.engines(), config.hangTimeoutMs());
         this.store = config.usesZooKeeper()
                 ? new MigratingStore(
                         ports.store(),
@@ -100,30 +118,42 @@ final class QuorumGraph implements Part {
                 ports.transport(),
                 ports.networkLoops(),
                 ports.clock(),
-                forQuorumAlone(handler, ports),
+                forQuorumAlone(),
                 ports.heapBytes());
         provisional.holdToDescriptors(disk.descriptors().connections());
         this.lock = disk.lock(QuorumLog.LOCK_NAME);
         try {
-            provisional.start(config.network().interBroker().stream().toList(), listeners.secured());
+            provisional.start(List.of(bound), listeners.secured());
         } catch (RuntimeException e) {
             lock.close();
             throw e;
         }
     }
 
-    /** Binds the inter-broker listener and joins the quorum, without waiting for a leader. */
+    private static BrokerUsers usersOf(BrokerConfig config, ListenerPlugins plugins) {
+        return new BrokerUsers(config, listener -> plugins.interBroker(config, config.settings(), listener));
+    }
+
+    /** The quorum has to know its address before its server exists. */
+    private static Endpoint onFreePort(Endpoint listener, BrokerPorts ports) {
+        var probe = ports.transport().listen(listener.host(), 0, 1, ConnectionOptions.defaults(), (peer, loop) -> null);
+        Endpoint free = listener.resolved(listener::host, probe.port());
+        probe.close();
+        return free;
+    }
+
+    /** Binds its listener and joins the quorum, without waiting for a leader. */
     static CompletableFuture<QuorumGraph> open(BrokerConfig config, BrokerPorts ports) {
         return StartupSteps.inBackground(
                         ports.background(), ports.controllerLoop(), () -> new QuorumGraph(config, ports))
                 .thenApply(graph -> {
                     graph.quorum.start();
+                    graph.callers.ifPresent(CalledHosts::follow);
                     return graph;
                 });
     }
 
-    private QuorumContext context(BrokerConfig config, BrokerPorts ports, Disk disk, QuorumNetwork network) {
-        Endpoint bound = config.network().interBroker().orElseThrow();
+    private QuorumContext context(BrokerConfig config, Endpoint bound, Disk disk, QuorumNetwork network) {
         Endpoint advertised = config.network().advertised().stream()
                 .filter(endpoint -> endpoint.listener().equals(bound.listener()))
                 .findFirst()
@@ -149,10 +179,14 @@ final class QuorumGraph implements Part {
                 ports.exit());
     }
 
-    private static RequestHandler forQuorumAlone(ApiHandler<?> handler, BrokerPorts ports) {
+    private RequestHandler forQuorumAlone() {
         List<ApiHandler<?>> handlers = new ArrayList<>(RefusedApi.all());
         handlers.add(handler);
-        return new QuorumOnly(new RequestDispatcher(handlers, () -> FinalizedFeatures.UNKNOWN, ports.heapBytes()));
+        RequestHandler dispatcher = new RequestDispatcher(handlers, () -> FinalizedFeatures.UNKNOWN, ports.heapBytes());
+        return keepsPort
+                ? QuorumOnly.always(
+                        dispatcher, caller -> callers.isEmpty() || callers.get().has(caller))
+                : new QuorumOnly(dispatcher);
     }
 
     /** The quorum's store; with ZooKeeper as well, whichever of the two has the state of the cluster. */
@@ -213,12 +247,19 @@ final class QuorumGraph implements Part {
         return SecurityGraph.read(users.feeds(store), membership);
     }
 
-    /** Frees the port for the broker's server. New connections to others use the current certificates from now on. */
+    /** Loads new certificates from now on; the result does so at once. */
+    Runnable keepCertificatesCurrent(Supplier<BrokerConfig> config) {
+        return listeners.keepCurrent(config, ports.background(), ports.controllerLoop());
+    }
+
+    /** Frees the port if the broker's server needs it. New connections to others use the current certificates from now on. */
     CompletableFuture<Boolean> releasePort(CurrentBrokerConfig config) {
-        Runnable reload = listeners.keepCurrent(config, ports.background(), ports.controllerLoop());
+        Runnable reload = keepCertificatesCurrent(config);
         config.listen(changed -> reload.run());
         return StartupSteps.inBackground(ports.background(), ports.controllerLoop(), () -> {
-            provisional.unbind();
+            if (!keepsPort) {
+                provisional.unbind();
+            }
             return true;
         });
     }
@@ -234,6 +275,7 @@ final class QuorumGraph implements Part {
 
     /** Leaves the quorum. Once the port is closed, the others elect a leader and end the session without a timeout. */
     CompletableFuture<?> close() {
+        callers.ifPresent(hosts -> ports.controllerLoop().run(hosts::close));
         return CompletableFuture.allOf(
                 provisional.close(0),
                 StartupSteps.call(done -> ports.controllerLoop()

@@ -20,7 +20,7 @@ public interface BrokerLauncher {
 
     /** Starts brokers in this process, on this machine's disks and sockets. */
     static BrokerLauncher local() {
-        return LocalBroker::start;
+        return config -> config.isQuorumOnly() ? LocalVoter.start(config) : LocalBroker.start(config);
     }
 
     /** A broker that serves clients. */

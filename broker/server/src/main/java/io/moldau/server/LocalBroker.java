@@ -64,13 +64,13 @@ import org.slf4j.LoggerFactory;
 final class LocalBroker implements RunningBroker {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalBroker.class);
-    private static final int STOP_TIMEOUT_SECONDS = 60;
+    static final int STOP_TIMEOUT_SECONDS = 60;
 
     /**
      * After a defect the state in memory cannot be trusted: the process ends at once, and the next start recovers the
      * logs.
      */
-    private static final FaultHandler END_PROCESS = (where, cause) -> {
+    static final FaultHandler END_PROCESS = (where, cause) -> {
         LOG.error("defect on {}: ending the process", where, cause);
         LogSetup.closeAfter("defect on " + where + ": " + cause);
         Runtime.getRuntime().halt(1);
@@ -186,7 +186,7 @@ final class LocalBroker implements RunningBroker {
         return config.servers() == null ? null : ZkAddress.parse(config.servers() + config.chroot());
     }
 
-    private static BrokerPorts ports(
+    static BrokerPorts ports(
             BrokerConfig config,
             NettyLoops loops,
             @Nullable ZkAddress address,

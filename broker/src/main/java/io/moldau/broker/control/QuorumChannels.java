@@ -59,6 +59,11 @@ public final class QuorumChannels implements QuorumNetwork {
                 .send(new QuorumSendRequest(clusterId.get(), message, preface));
     }
 
+    /** The hosts to which this broker sends. */
+    public List<String> hosts() {
+        return channels.keySet().stream().map(HostPort::host).distinct().toList();
+    }
+
     @Override
     public void close() {
         List.copyOf(channels.values()).forEach(peer -> peer.channel.close());

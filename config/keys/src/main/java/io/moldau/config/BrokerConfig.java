@@ -62,7 +62,7 @@ public record BrokerConfig(
         return config;
     }
 
-    private static BrokerConfig of(Settings settings, ConfigValidation validation) {
+    static BrokerConfig of(Settings settings, ConfigValidation validation) {
         NetworkConfig network = NetworkConfig.of(settings, validation);
         return new BrokerConfig(
                 settings,
@@ -106,6 +106,11 @@ public record BrokerConfig(
     /** Whether the broker connects to ZooKeeper; beside a quorum only if {@code zookeeper.connect} is set. */
     public boolean usesZooKeeper() {
         return !quorum.enabled() || !zooKeeper.embedded();
+    }
+
+    /** Whether the process takes part in the quorum without being a broker. */
+    public boolean isQuorumOnly() {
+        return settings.getBoolean(QuorumListener.ONLY);
     }
 
     /** The milliseconds of silence after which this broker may count as hung; 0 if only its session shows that. */

@@ -16,7 +16,7 @@ final class ListenerParser {
 
     private static final Pattern ENDPOINT =
             Pattern.compile("([A-Za-z0-9_.-]+)://(?:\\[([^\\]]*)]|([^:/]*)):(\\d{1,5})");
-    private static final Set<String> ANY_ADDRESS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
+    static final Set<String> ANY_ADDRESS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
 
     private final Settings settings;
     private final ConfigValidation validation;
@@ -115,7 +115,8 @@ final class ListenerParser {
         return List.copyOf(endpoints);
     }
 
-    private @Nullable Endpoint endpoint(String key, String text) {
+    @Nullable
+    Endpoint endpoint(String key, String text) {
         Matcher matcher = ENDPOINT.matcher(text);
         if (!matcher.matches() || Integer.parseInt(matcher.group(4)) > 65_535) {
             validation.problem(key + "=" + text + ": must be NAME://host:port");

@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
 /**
  * The Raft quorum that keeps the cluster's metadata in place of ZooKeeper.
  *
- * @param voters the inter-broker listeners of the voters, by broker id; empty without a quorum
+ * @param voters the inter-broker listeners of the voters, by broker id, or by a negative number where the setting
+ *     leaves the id open; empty without a quorum
  * @param sessionTimeoutMs the quorum removes a broker that sent no heartbeat for this long
  * @param connectionTimeoutMs how long a starting broker waits for a leader
  * @param snapshotEntries the entries of the log from one snapshot to the next, at most
@@ -21,7 +22,7 @@ public record QuorumConfig(
     /** Above the leader's largest request to a voter: sixteen entries of a megabyte. */
     private static final int SAFE_REQUEST_BYTES = 32 * 1024 * 1024;
 
-    private static final Pattern VOTER = Pattern.compile("(\\d{1,10})@(.*)");
+    private static final Pattern VOTER = Pattern.compile("(\\d{1,10}|\\?)@(.*)");
 
     /** Whether the broker takes part in a quorum. */
     public boolean enabled() {
@@ -33,12 +34,16 @@ public record QuorumConfig(
         for (String text : settings.getList(VOTERS)) {
             Matcher voter = VOTER.matcher(text);
             HostPort address = voter.matches() ? HostPort.parse(voter.group(2)).orElse(null) : null;
-            if (address == null || Long.parseLong(voter.group(1)) > Integer.MAX_VALUE) {
+            long id = address == null || voter.group(1).equals("?")
+                    ? -1L - voters.size()
+                    : Long.parseLong(voter.group(1));
+            if (address == null || id > Integer.MAX_VALUE) {
                 validation.problem(VOTERS + "=" + text + ": must be id@host:port");
-            } else if (voters.containsValue(address) || voters.put(Integer.valueOf(voter.group(1)), address) != null) {
+            } else if (voters.containsValue(address) || voters.put((int) id, address) != null) {
                 validation.problem(VOTERS + "=" + text + ": another voter has the same id or address");
             }
         }
+        QuorumListener.check(settings, network, validation);
         if (!voters.isEmpty()) {
             requireWhatTheStoreWouldTell(settings, network, validation);
             if (network.maxRequestBytes() < SAFE_REQUEST_BYTES) {

@@ -67,17 +67,24 @@ public final class BrokerStart implements Callable<Integer> {
         BrokerConfig config = BrokerConfig.of(
                 LogDirDefault.apply(container ? ContainerSettings.of(settings, console::warn) : settings));
         HeapReturn.start();
-        run.run(config, this::announce);
+        run.run(config, (broker, startUp) -> announce(config, broker, startUp));
         return 0;
     }
 
-    private void announce(RunningBroker broker, Duration startUp) {
+    private void announce(BrokerConfig config, RunningBroker broker, Duration startUp) {
         Logger log = LoggerFactory.getLogger(BrokerStart.class);
-        log.info(
-                "broker {} is ready after {} ms; advertised listeners: {}",
-                broker.id(),
-                startUp.toMillis(),
-                broker.advertised());
+        if (config.isQuorumOnly()) {
+            log.info(
+                    "voter {} is ready after {} ms; it has no partitions and serves no clients",
+                    broker.id(),
+                    startUp.toMillis());
+        } else {
+            log.info(
+                    "broker {} is ready after {} ms; advertised listeners: {}",
+                    broker.id(),
+                    startUp.toMillis(),
+                    broker.advertised());
+        }
         if (container) {
             // Testcontainers and many scripts wait for these words of Kafka's.
             log.info("Transitioning from RECOVERY to RUNNING. Kafka Server started");

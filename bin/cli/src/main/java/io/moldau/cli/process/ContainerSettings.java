@@ -48,7 +48,7 @@ final class ContainerSettings {
         if (hasZooKeeper || hasQuorum) {
             node.dropController();
         } else if (node.isOneOfSeveral()) {
-            node.joinQuorum();
+            node.joinQuorum(warnings);
         } else {
             node.standAlone();
             settings.putIfAbsent("offsets.topic.replication.factor", "1");

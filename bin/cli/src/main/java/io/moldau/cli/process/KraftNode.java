@@ -1,18 +1,26 @@
 package io.moldau.cli.process;
 
 import io.moldau.cli.common.Failure;
+import io.moldau.config.QuorumListener;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites the settings of a KRaft node, in place. A single node becomes a broker with its own ZooKeeper; nodes that are
- * all both broker and controller become the voters of a quorum, which talk on the controllers' listener.
+ * Rewrites the settings of a KRaft node, in place. A single node becomes a broker with its own ZooKeeper; of several nodes
+ * the controllers become the voters of a quorum, which talk on their listener, and the other brokers observe.
  */
 final class KraftNode {
     static final String LISTENERS = "listeners";
@@ -27,8 +35,13 @@ final class KraftNode {
     private static final String INTER_BROKER = "inter.broker.listener.name";
     private static final String INTER_BROKER_PROTOCOL = "security.inter.broker.protocol";
     private static final String PLAINTEXT = "PLAINTEXT";
-    private static final String OWN_QUORUM =
-            ". Make every node a broker, and set KAFKA_QUORUM_VOTERS=id@host:port,... to the inter-broker listeners of the voters";
+    private static final String CONTROL_PLANE = "control.plane.listener.name";
+    private static final Set<String> ANY_HOST = Set.of("", "0.0.0.0", "[::]");
+
+    /** KRaft's controllers apply these; here one of the brokers is the controller. */
+    private static final Pattern OF_CONTROLLER = Pattern.compile(
+            ".*(policy|authorizer)\\.class\\.name|delete\\.topic\\.enable|num\\.partitions|default\\.replication\\.factor"
+                    + "|min\\.insync\\.replicas|unclean\\.leader\\.election\\.enable|auto\\.leader\\.rebalance\\.enable");
 
     private final Map<String, String> settings;
     private final List<String> controllerNames;
@@ -44,54 +57,103 @@ final class KraftNode {
         return !items(settings, ROLES).isEmpty();
     }
 
-    /** @throws Failure if the node has one role only, or is not among its controllers: it would become a cluster of its own */
+    private boolean is(String role) {
+        return !hasRoles() || items(settings, ROLES).contains(role);
+    }
+
+    /** @throws Failure if the roles contradict the voters, which Kafka refuses as well */
     boolean isOneOfSeveral() {
-        if (hasRoles() && !Set.copyOf(items(settings, ROLES)).equals(Set.of("broker", "controller"))) {
-            throw refusal(ROLES, "Moldau has no nodes with one role" + OWN_QUORUM);
+        if (!Set.of("broker", "controller").containsAll(items(settings, ROLES))) {
+            throw refusal(ROLES, "the roles are broker and controller");
         }
-        List<String> voters = items(settings, VOTERS);
-        if (!voters.isEmpty() && ownVoter() == null) {
-            throw refusal(VOTERS, "node " + id() + " is not among them" + OWN_QUORUM);
+        boolean hasOneRole = is("broker") != is("controller");
+        if (hasOneRole && voters().isEmpty()) {
+            throw refusal(ROLES, "a node with one role needs " + VOTERS + " or " + BOOTSTRAP);
         }
-        List<String> servers = items(settings, BOOTSTRAP);
-        if (voters.size() < 2 && (servers.size() > 1 || !servers.stream().allMatch(this::isOwnAddress))) {
-            throw refusal(BOOTSTRAP, "Moldau needs the ids of the other nodes" + OWN_QUORUM);
+        if (!items(settings, VOTERS).isEmpty() && is("controller") != (ownVoter() != null)) {
+            throw refusal(VOTERS, "node " + id() + " must be among them if it is a controller, and only then");
         }
-        return voters.size() > 1;
+        return hasOneRole
+                || voters().size() > 1
+                || (!voters().isEmpty() && (ownVoter() == null || settings.containsKey(QuorumListener.BOUND)));
     }
 
-    /** @throws Failure if records would be copied with less protection than the settings ask for */
-    void joinQuorum() {
+    /**
+     * Leaves the inter-broker listener of a broker as it is, so that records keep their protection.
+     *
+     * @throws Failure if the controllers' listener is missing
+     */
+    void joinQuorum(Consumer<String> warnings) {
         String listener = controllerListener(LISTENERS);
+        if (controllerNames.isEmpty() || (listener == null && is("controller"))) {
+            throw new Failure(CONTROLLER_LISTENERS + " must name the listener of the controllers");
+        }
+        settings.put(QUORUM, String.join(",", voters()));
         if (listener == null) {
-            throw refusal(VOTERS, "no listener is named in " + CONTROLLER_LISTENERS + OWN_QUORUM);
+            observe(warnings);
+            return;
         }
-        String wanted = settings.containsKey(INTER_BROKER)
-                ? protocol(name(settings.getOrDefault(INTER_BROKER, "")))
-                : name(settings.getOrDefault(INTER_BROKER_PROTOCOL, PLAINTEXT));
-        String offered = protocol(name(listener));
-        if (Stream.of("SSL", "SASL").anyMatch(part -> wanted.contains(part) && !offered.contains(part))) {
-            throw refusal(
-                    VOTERS,
-                    "the brokers would copy records over the controllers' listener, which has " + offered + " and not "
-                            + wanted + OWN_QUORUM);
+        String voter = ownVoter();
+        String advertised = voter == null
+                ? Objects.requireNonNullElse(controllerListener(ADVERTISED), listener.replace("://0.0.0.0:", "://:"))
+                : name(listener) + "://" + host(voter) + port(voter);
+        boolean isShared = isOpen() && !settings.containsKey(CONTROL_PLANE);
+        settings.putIfAbsent(QuorumListener.BOUND, listener);
+        settings.putIfAbsent(QuorumListener.ADVERTISED, advertised);
+        if (!is("broker")) {
+            settings.keySet().stream()
+                    .filter(OF_CONTROLLER.asMatchPredicate())
+                    .forEach(
+                            key -> warnings.accept(
+                                    key
+                                            + " applies to topics and clients only if the brokers have it: one of them is the controller"));
+            settings.put(QuorumListener.ONLY, "true");
+            settings.put(ADVERTISED, "");
+            talkOn(listener, advertised);
+        } else if (isShared) {
+            keep(listener, advertised);
+            settings.put(CONTROL_PLANE, name(listener));
+        } else {
+            dropController();
+            map(name(listener));
         }
-        settings.put(QUORUM, String.join(",", items(settings, VOTERS)));
-        String mechanism = settings.remove("sasl.mechanism.controller.protocol");
-        if (mechanism != null && offered.contains("SASL")) {
-            settings.put("sasl.mechanism.inter.broker.protocol", mechanism);
-        }
-        talkOn(listener);
     }
 
-    /** Keeps the controller's port for tools and health checks, unless it would be a way around a protection. */
-    void standAlone() {
-        String listener = controllerListener(LISTENERS);
-        boolean isOpen = settings.getOrDefault("authorizer.class.name", "").isBlank()
+    /** The voters call an observer with the protocol of their own listener, which a broker of KRaft lacks. */
+    private void observe(Consumer<String> warnings) {
+        String name = controllerNames.get(0);
+        String between =
+                name(settings.getOrDefault(INTER_BROKER, settings.getOrDefault(INTER_BROKER_PROTOCOL, PLAINTEXT)));
+        String given = settings.get(QuorumListener.BOUND);
+        dropController();
+        if (given == null
+                && protocol(name).equals(PLAINTEXT)
+                && protocol(between).equals(PLAINTEXT)) {
+            return;
+        }
+        map(name);
+        if (given == null) {
+            settings.put(QuorumListener.BOUND, name + "://" + hostOf(between, LISTENERS) + ":0");
+            warnings.accept("the controllers call this broker on a further, free port with " + protocol(name)
+                    + "; behind a firewall or NAT choose it with KAFKA_MOLDAU_QUORUM_LISTENER=" + name + "://:PORT");
+        }
+        String host = given == null || ANY_HOST.contains(host(given))
+                ? hostOf(between, settings.containsKey(ADVERTISED) ? ADVERTISED : LISTENERS)
+                : host(given);
+        settings.putIfAbsent(QuorumListener.ADVERTISED, name + "://" + host + ":0");
+    }
+
+    /** Whether the controller's port would be no way around a protection, so that it can serve tools and health checks. */
+    private boolean isOpen() {
+        return settings.getOrDefault("authorizer.class.name", "").isBlank()
                 && items(settings, LISTENERS).stream()
                         .allMatch(each -> protocol(name(each)).equals(PLAINTEXT));
-        if (listener != null && isOpen && !ofBroker(LISTENERS).isEmpty()) {
-            talkOn(listener);
+    }
+
+    void standAlone() {
+        String listener = controllerListener(LISTENERS);
+        if (listener != null && isOpen() && !ofBroker(LISTENERS).isEmpty()) {
+            talkOn(listener, ownSocket(listener));
         } else {
             dropController();
         }
@@ -111,40 +173,39 @@ final class KraftNode {
     }
 
     /** Makes a listener of the controller the one between brokers. */
-    private void talkOn(String listener) {
-        String name = name(listener);
-        String advertised = advertised(listener);
+    private void talkOn(String listener, String advertised) {
+        keep(listener, advertised);
+        settings.remove(INTER_BROKER_PROTOCOL);
+        settings.put(INTER_BROKER, name(listener));
+    }
+
+    /** Makes a listener of the controller one of the broker. */
+    private void keep(String listener, String advertised) {
         settings.putIfAbsent(ADVERTISED, settings.getOrDefault(LISTENERS, ""));
         dropController();
         settings.merge(LISTENERS, listener, KraftNode::joined);
         settings.merge(ADVERTISED, advertised, KraftNode::joined);
+        map(name(listener));
+    }
+
+    private void map(String name) {
         if (mapped(name) == null) {
             settings.putIfAbsent(
                     PROTOCOLS, "PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL");
             if (mapped(name) == null) {
-                settings.merge(PROTOCOLS, name + ":" + PLAINTEXT, KraftNode::joined);
+                settings.merge(PROTOCOLS, name + ":" + protocol(name), KraftNode::joined);
             }
         }
-        settings.remove(INTER_BROKER_PROTOCOL);
-        settings.put(INTER_BROKER, name);
     }
 
-    /** Other voters need the address by which they know this one; a single node needs one that reaches its own socket. */
-    private String advertised(String listener) {
-        String voter = ownVoter();
-        String prefix = name(listener) + "://";
-        if (voter != null && items(settings, VOTERS).size() > 1) {
-            return prefix + voter.substring(voter.indexOf('@') + 1);
-        }
-        String given = controllerListener(ADVERTISED);
-        String host = Stream.of(listener, given, voter)
-                .map(address -> address == null
-                        ? ""
-                        : address.replaceFirst("^.*(://|@)", "").replaceFirst(":\\d*$", ""))
-                .filter(each -> !Set.of("", "0.0.0.0", "[::]").contains(each))
+    /** A single node needs an address that reaches its own socket. */
+    private String ownSocket(String listener) {
+        String host = Stream.of(listener, controllerListener(ADVERTISED), ownVoter())
+                .map(address -> address == null ? "" : host(address))
+                .filter(each -> !ANY_HOST.contains(each))
                 .findFirst()
                 .orElse("localhost");
-        return prefix + host + listener.substring(Math.max(0, listener.lastIndexOf(':')));
+        return name(listener) + "://" + host + port(listener);
     }
 
     /** As in Kafka, a controller's listener that is not mapped has no protection. */
@@ -184,19 +245,68 @@ final class KraftNode {
                 .strip();
     }
 
+    /** As in Kafka, the bootstrap servers count only without voters. The others announce their ids. */
+    private List<String> voters() {
+        if (!items(settings, VOTERS).isEmpty()) {
+            return items(settings, VOTERS);
+        }
+        List<String> servers = items(settings, BOOTSTRAP).stream()
+                .map(each -> host(each) + port(each))
+                .toList();
+        String own = is("controller") ? ownAmong(servers) : null;
+        return servers.stream()
+                .map(each -> (each.equals(own) ? id() : "?") + "@" + each)
+                .toList();
+    }
+
     private @Nullable String ownVoter() {
-        return items(settings, VOTERS).stream()
+        return voters().stream()
                 .filter(voter -> voter.startsWith(id() + "@"))
                 .findFirst()
                 .orElse(null);
     }
 
-    private boolean isOwnAddress(String server) {
-        String host = server.substring(0, server.lastIndexOf(':') + 1);
-        String own = settings.get(LISTENERS) + "," + settings.get(ADVERTISED);
-        return Set.of("localhost:", "127.0.0.1:").contains(host)
-                ? own.contains(server.substring(host.length() - 1))
-                : !host.isEmpty() && own.contains("://" + host);
+    /** The server that is this node, by the strongest evidence; only the last kind asks the name service. */
+    private @Nullable String ownAmong(List<String> servers) {
+        String bound = Objects.requireNonNullElse(controllerListener(LISTENERS), "");
+        String advertised = Objects.requireNonNullElse(controllerListener(ADVERTISED), bound);
+        String all = settings.get(LISTENERS) + "," + settings.get(ADVERTISED);
+        Predicate<String> hasPort = server -> port(server).equals(port(bound));
+        return Stream.<Predicate<String>>of(
+                        server -> advertised.endsWith("://" + server),
+                        hasPort.and(server -> all.contains("://" + host(server) + ":")),
+                        hasPort.and(server -> mayBeBound(host(server), host(bound))))
+                .flatMap(evidence -> servers.stream().filter(evidence))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static boolean mayBeBound(String host, String boundHost) {
+        try {
+            InetAddress address = InetAddress.getByName(host);
+            return ANY_HOST.contains(boundHost)
+                    ? address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null
+                    : host.equals("localhost") || address.equals(InetAddress.getByName(boundHost));
+        } catch (IOException unknown) {
+            return false; // another container, which has not started yet
+        }
+    }
+
+    private String hostOf(String listener, String key) {
+        return items(settings, key).stream()
+                .filter(each -> name(each).equals(listener))
+                .map(KraftNode::host)
+                .findFirst()
+                .orElse("");
+    }
+
+    private static String host(String address) {
+        return address.replaceFirst("^.*(://|@)", "").replaceFirst(":\\d*$", "");
+    }
+
+    /** With its colon. */
+    private static String port(String address) {
+        return address.contains(":") ? address.substring(address.lastIndexOf(':')) : "";
     }
 
     private Failure refusal(String key, String reason) {

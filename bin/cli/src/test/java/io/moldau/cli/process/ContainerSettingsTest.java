@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Feature;
+import io.moldau.config.NetworkConfig;
+import io.moldau.config.QuorumListener;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -131,16 +133,71 @@ class ContainerSettingsTest {
     }
 
     @Test
-    void severalNodesFormAQuorumOnTheControllersListenerIfItIsProtectedAsWell() {
+    void severalNodesFormAQuorumOnTheControllersListenerAndKeepTheirRecordsOffIt() {
         set("KAFKA_CONTROLLER_QUORUM_VOTERS=7@a:9094,8@b:9094,9@c:9094");
 
         assertThat(config().quorum().voters()).hasToString("{7=a:9094, 8=b:9094, 9=c:9094}");
-        assertThat(config().network().interBrokerListener()).isEqualTo("CONTROLLER");
+        assertThat(config().network().interBrokerListener()).isEqualTo("BROKER");
         assertThat(config().network().advertised()).last().hasToString("CONTROLLER://a:9094");
         assertThat(levels()).containsExactly(1, 1, 2);
 
         set("KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=BROKER:SSL,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT");
-        assertThatThrownBy(this::config).hasMessageContaining("has PLAINTEXT and not SSL");
+        assertThat(config().network().interBrokerListener()).isEqualTo("BROKER");
+        assertThat(config().network().listeners().toString()).doesNotContain("9094");
+        assertThat(ofQuorum().advertised()).hasToString("[CONTROLLER://a:9094]");
+    }
+
+    private NetworkConfig ofQuorum() {
+        return QuorumListener.viewOf(config()).network();
+    }
+
+    @Test
+    void aControllerAloneOnlyVotes() {
+        set("KAFKA_PROCESS_ROLES=controller KAFKA_LISTENERS=CONTROLLER://:9094 KAFKA_DELETE_TOPIC_ENABLE=false");
+
+        assertThat(config().isQuorumOnly()).isTrue();
+        assertThat(warnings).singleElement().asString().contains("delete.topic.enable", "if the brokers have it");
+        assertThat(ofQuorum().advertised()).hasToString("[CONTROLLER://localhost:9094]");
+    }
+
+    @Test
+    void aBrokerAloneOpensAPortForTheVotersOnlyIfTheyCannotUseItsOwn() {
+        set("KAFKA_PROCESS_ROLES=broker KAFKA_NODE_ID=4 KAFKA_LISTENERS=PLAINTEXT://:9092,BROKER://inner:9093");
+        assertThat(ofQuorum().interBrokerListener()).isEqualTo("BROKER");
+
+        set("KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=BROKER:SSL,PLAINTEXT:SSL,CONTROLLER:PLAINTEXT");
+        assertThat(ofQuorum().listeners()).hasToString("[CONTROLLER://inner:0]");
+        assertThat(ofQuorum().advertised()).hasToString("[CONTROLLER://box:0]");
+
+        set("KAFKA_MOLDAU_QUORUM_LISTENER=CONTROLLER://:9099");
+        assertThat(ofQuorum().listeners()).hasToString("[CONTROLLER://:9099]");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "192.0.2.1:9094 | {-1=192.0.2.1:9094}",
+                "localhost:19094 | {-1=localhost:19094}",
+                "box:19094,box:9094 | {-1=box:19094, 7=box:9094}",
+                "192.0.2.1:9094,127.0.0.1:9094 | {-1=192.0.2.1:9094, 7=127.0.0.1:9094}"
+            })
+    void bootstrapServersAreVotersWhoseIdsAreOpen(String servers, String voters) {
+        set("KAFKA_CONTROLLER_QUORUM_VOTERS= KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=" + servers);
+
+        assertThat(config().quorum().voters()).hasToString(voters);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "9094, must be NAME://host:port",
+        "CONTROLLER://:0, a voter needs a port",
+        "PLAINTEXT://0.0.0.0:9092, a name that listeners lacks"
+    })
+    void refusesAsTheListenerOfTheQuorum(String listener, String error) {
+        set("KAFKA_MOLDAU_QUORUM_LISTENER=" + listener);
+
+        assertThatThrownBy(this::config).hasMessageContaining(error);
     }
 
     @ParameterizedTest
@@ -187,6 +244,7 @@ class ContainerSettingsTest {
     @ValueSource(strings = {"localhost:9094", "box:9094"})
     void aNodeMayBeItsOwnBootstrapServer(String server) {
         environment.put("KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS", server);
+        environment.remove("KAFKA_CONTROLLER_QUORUM_VOTERS");
 
         assertThat(config().zooKeeper().embedded()).isTrue();
     }
@@ -204,17 +262,15 @@ class ContainerSettingsTest {
             strings = {
                 "KAFKA_PROCESS_ROLES=broker",
                 "KAFKA_CONTROLLER_QUORUM_VOTERS=8@a:9094,9@b:9094",
-                "KAFKA_CONTROLLER_QUORUM_VOTERS=1@a:9094",
-                "KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=other:9094",
-                "KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=localhost:19094",
-                "KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=a:9094,b:9094"
+                "KAFKA_CONTROLLER_QUORUM_VOTERS=1@a:9094"
             })
     void oneOfSeveralNodesDoesNotBecomeAClusterOfItsOwn(String variable) {
         String[] pair = variable.split("=", 2);
         environment.put(pair[0], pair[1]);
         environment.put("KAFKA_QUORUM_VOTERS", "");
 
-        assertThatThrownBy(this::config).hasMessageContainingAll(pair[1], "KAFKA_QUORUM_VOTERS");
+        assertThatThrownBy(this::config)
+                .hasMessageContainingAll("controller.quorum.voters=", "node 7 must be among them if");
     }
 
     @Test

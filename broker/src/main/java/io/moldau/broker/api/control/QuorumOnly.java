@@ -4,6 +4,7 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.network.RequestHandler;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.RequestHeader;
+import java.net.InetAddress;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -26,10 +27,20 @@ public final class QuorumOnly implements RequestHandler {
 
     private final Predicate<RequestHeader> turnsAway;
     private final String reason;
+    private final Predicate<InetAddress> admits;
 
     /** For a broker that starts. */
     public QuorumOnly(RequestHandler dispatcher) {
-        this(dispatcher, header -> true, "the broker is starting");
+        this(dispatcher, header -> true, "the broker is starting", caller -> true);
+    }
+
+    /**
+     * For a listener that never serves anything else.
+     *
+     * @param admits whether a host may send at all; called on the loops of the connections
+     */
+    public static QuorumOnly always(RequestHandler dispatcher, Predicate<InetAddress> admits) {
+        return new QuorumOnly(dispatcher, header -> true, "this listener serves only the quorum", admits);
     }
 
     /**
@@ -41,10 +52,16 @@ public final class QuorumOnly implements RequestHandler {
         return new QuorumOnly(
                 dispatcher,
                 header -> isCutOff.getAsBoolean() && !PROBE_ID.equals(header.clientId()),
-                "the cluster may go on without this broker");
+                "the cluster may go on without this broker",
+                caller -> true);
     }
 
-    private QuorumOnly(RequestHandler dispatcher, Predicate<RequestHeader> turnsAway, String reason) {
+    private QuorumOnly(
+            RequestHandler dispatcher,
+            Predicate<RequestHeader> turnsAway,
+            String reason,
+            Predicate<InetAddress> admits) {
+        this.admits = admits;
         this.dispatcher = dispatcher;
         this.turnsAway = turnsAway;
         this.reason = reason;
@@ -52,7 +69,10 @@ public final class QuorumOnly implements RequestHandler {
 
     @Override
     public void handle(Request request) {
-        if (canAuthenticate(request.header())) {
+        if (!admits.test(request.peer().getAddress())) {
+            request.disconnect(
+                    "its address is not known as a voter's; a moldau.quorum.listener with a fixed port admits every host");
+        } else if (canAuthenticate(request.header())) {
             dispatcher.handle(request);
         } else {
             request.disconnect(reason);

@@ -183,7 +183,7 @@ public record Reconciliation(
             }
         }
         Placement placement = new Placement(inventories);
-        config.quorum().voters().keySet().forEach(placement::expect);
+        config.quorum().voters().keySet().stream().filter(id -> id >= 0).forEach(placement::expect);
         List<Plan.Topic> topics = new ArrayList<>();
         byTopic.forEach((name, copies) -> new TopicRecovery(this, draft, placement, name, copies)
                 .run(present, controllerEpoch)

@@ -105,7 +105,7 @@ final class Diagnosis {
     private boolean hearsAnotherConfiguredVoter() {
         return peers.all()
                 .map(peer -> peer.member().id())
-                .anyMatch(id -> id != context.brokerId() && context.voters().containsKey(id));
+                .anyMatch(id -> id != context.brokerId() && peers.configured().containsKey(id));
     }
 
     private Alarm otherQuorum() {
@@ -113,7 +113,12 @@ final class Diagnosis {
                 OTHER_QUORUM,
                 Alarm.Level.WARNING,
                 "its quorum.log belongs to a quorum of %s, but the voters %s of quorum.voters are in another one"
-                        .formatted(local.membership().members().voters(), strangers.rejecting()),
+                        .formatted(
+                                local.membership().members().voters(),
+                                strangers.rejecting().stream()
+                                        .map(id ->
+                                                id < 0 ? "?@" + context.voters().get(id) : id.toString())
+                                        .toList()),
                 "Correct quorum.voters. If it is right, and was wrong at an earlier start, stop this broker and move"
                         + " quorum.log out of its log directory; it then joins those voters, unless its directories"
                         + " name another cluster.");
@@ -129,7 +134,7 @@ final class Diagnosis {
                             + " still run the former quorum",
                     "Start the other voters, and take those that are gone for good out of quorum.voters."));
         } else if (Lineage.isRecovered(own.quorumId())
-                && context.voters().containsKey(context.brokerId())
+                && peers.configured().containsKey(context.brokerId())
                 && own.members().voters().size() < context.voters().size()
                 && own.members().voters().stream().noneMatch(voter -> voter.id() == context.brokerId())) {
             return Optional.of(new Alarm(

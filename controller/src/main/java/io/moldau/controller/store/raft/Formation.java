@@ -15,20 +15,22 @@ final class Formation {
 
     private final QuorumContext context;
     private final Peers peers;
-    private final List<Integer> configured;
     private long reportedMs;
     private boolean refusing;
 
     Formation(QuorumContext context, Peers peers) {
         this.context = context;
         this.peers = peers;
-        this.configured = context.voters().keySet().stream().sorted().toList();
         this.reportedMs = context.clock().monotonicMs();
+    }
+
+    private List<Integer> configured() {
+        return List.copyOf(peers.configured().keySet());
     }
 
     /** The ids in {@code quorum.voters}, ascending; none if an empty quorum would take the place of a cluster's metadata. */
     List<Integer> configuredVoters() {
-        return context.migrates() || context.clusterId().get() == null ? configured : List.of();
+        return context.migrates() || context.clusterId().get() == null ? configured() : List.of();
     }
 
     /** What this broker waits for. */
@@ -46,12 +48,12 @@ final class Formation {
     }
 
     private List<String> obstacles() {
-        return configured.stream().flatMap(id -> obstacle(id).stream()).toList();
+        return configured().stream().flatMap(id -> obstacle(id).stream()).toList();
     }
 
     /** Ends the process if all configured voters run and none has a quorum, once they have all heard that. */
     private void refuseEmptyQuorum() {
-        boolean allBlank = configured.stream()
+        boolean allBlank = configured().stream()
                 .map(this::heard)
                 .allMatch(heard ->
                         heard.size() == 1 && heard.get(0).announced().first().equals(Members.NONE.data()));
@@ -74,9 +76,9 @@ final class Formation {
             refuseEmptyQuorum();
         }
         List<String> obstacles = obstacles();
-        if (obstacles.isEmpty() && configured.get(0) == context.brokerId()) {
+        if (obstacles.isEmpty() && configured().get(0) == context.brokerId()) {
             List<Member> voters =
-                    configured.stream().map(id -> heard(id).get(0).member()).toList();
+                    configured().stream().map(id -> heard(id).get(0).member()).toList();
             return Optional.of(new Members(0, voters, List.of()));
         }
         long nowMs = context.clock().monotonicMs();
@@ -89,9 +91,12 @@ final class Formation {
 
     private Optional<String> obstacle(int id) {
         List<Peers.Peer> heard = heard(id);
-        if (heard.isEmpty()) {
+        if (id < 0) {
+            return Optional.of("a voter with an id of its own must run at %s, and advertise that address"
+                    .formatted(context.voters().get(id)));
+        } else if (heard.isEmpty()) {
             return Optional.of("voter %d must run at %s, and advertise an address of its own"
-                    .formatted(id, context.voters().get(id)));
+                    .formatted(id, peers.configured().get(id)));
         } else if (heard.size() > 1) {
             return Optional.of(heard.stream().map(Peers.Peer::member).toList() + " have the same broker.id");
         }
@@ -103,10 +108,10 @@ final class Formation {
                     "voter " + id + " has the logs of a cluster and no quorum.log, so it forms no empty quorum;"
                             + " `moldau recover` rebuilds the metadata");
         }
-        return announced.configuredVoters().equals(configured)
+        return announced.configuredVoters().equals(configured())
                 ? Optional.empty()
                 : Optional.of("quorum.voters has the ids %s on broker %d, but %s here"
-                        .formatted(announced.configuredVoters(), id, configured));
+                        .formatted(announced.configuredVoters(), id, configured()));
     }
 
     private List<Peers.Peer> heard(int id) {

@@ -7,6 +7,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The other brokers as this one hears them: who is there, at which address, and who leads. On the store's loop. */
@@ -22,6 +24,9 @@ final class Peers {
     /** When each address last refused a connection, unless a message has come from it since. */
     private final Map<HostPort, Long> refused = new HashMap<>();
 
+    /** The id that was last announced from each configured address. */
+    private final Map<HostPort, Integer> announcedIds = new HashMap<>();
+
     Peers(QuorumContext context) {
         this.context = context;
     }
@@ -29,6 +34,20 @@ final class Peers {
     void onAnnounce(Member from, QuorumMessage.Announce announced) {
         peers.values().removeIf(peer -> peer.member().equals(from));
         peers.put(from.address(), new Peer(from, announced, context.clock().monotonicMs()));
+        if (context.voters().containsValue(from.address())) {
+            announcedIds.put(from.address(), from.id());
+        }
+    }
+
+    /** The configured voters by ascending id. One whose id is open has a negative key until it announces an id of its own. */
+    SortedMap<Integer, HostPort> configured() {
+        SortedMap<Integer, HostPort> voters = new TreeMap<>(context.voters());
+        context.voters().forEach((key, address) -> {
+            if (key < 0 && voters.putIfAbsent(announcedIds.getOrDefault(address, key), address) == null) {
+                voters.remove(key);
+            }
+        });
+        return voters;
     }
 
     /** Whether a member still announces itself from another address: then one of the two runs on a cloned disk. */

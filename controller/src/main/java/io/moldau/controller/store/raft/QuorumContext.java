@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * The settings and the ports of one broker's part in the quorum.
  *
  * @param address at which other brokers reach this one
- * @param voters by broker id: the voters of a new quorum, and where to look for an existing one
+ * @param voters by broker id: the voters of a new quorum, and where to look for an existing one. A negative key
+ *     stands for the id of the broker that announces itself with that address
  * @param snapshotEntries the entries from one snapshot to the next, at most
  * @param chunkBytes the size from which a chunk of a snapshot is full; the same on all voters
  * @param loop the store's loop

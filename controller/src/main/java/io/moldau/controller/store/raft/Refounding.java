@@ -28,7 +28,7 @@ final class Refounding {
     /** The configured voters that may still vote in the former quorum. */
     List<Integer> absent() {
         Members first = local.membership().first();
-        return context.voters().keySet().stream()
+        return peers.configured().keySet().stream()
                 .filter(id -> peers.all()
                         .noneMatch(peer -> peer.member().id() == id
                                 && Members.of(peer.announced().first()).equals(first)))
@@ -39,7 +39,7 @@ final class Refounding {
     void tick() {
         List<Integer> absent = absent();
         if (local.awaitsOthers() && absent.size() <= context.voters().size() / 2) {
-            missing.addAll(context.voters().keySet());
+            missing.addAll(peers.configured().keySet());
             local.found();
         }
         local.membership().members().voters().forEach(voter -> missing.remove(voter.id()));

@@ -65,6 +65,9 @@ final class QuorumScene {
     /** Whether that setting has other names for them than they advertise. */
     boolean usesAliases;
 
+    /** Whether that setting leaves their ids open. */
+    boolean omitsIds;
+
     /** By port, where the broker id differs from it. */
     final Map<Integer, Integer> brokerIds = new HashMap<>();
 
@@ -202,7 +205,7 @@ final class QuorumScene {
                             address,
                             configuredVoters.stream()
                                     .collect(Collectors.toMap(
-                                            voter -> brokerIds.getOrDefault(voter, voter),
+                                            voter -> omitsIds ? -voter : brokerIds.getOrDefault(voter, voter),
                                             voter -> new HostPort(usesAliases ? ALIAS : host, voter))),
                             SESSION_TIMEOUT_MS,
                             SNAPSHOT_ENTRIES,

@@ -22,6 +22,22 @@ class QuorumTest {
     private final QuorumScene scene = new QuorumScene();
 
     @Test
+    void votersWhoseIdsAreOpenFormAQuorumOnceEachHasAnnouncedItsOwn() {
+        scene.omitsIds = true;
+        scene.brokerIds.put(3, 2);
+        scene.launch(1, 2, 3, 4);
+        scene.scheduler.advance(10_000);
+        assertThat(scene.events(1)).isEmpty();
+        assertThat(scene.whyNoLeader(1)).contains("a voter with an id of its own must run at");
+
+        scene.kill(3);
+        scene.brokerIds.clear();
+        scene.start(3);
+        assertThat(scene.voters(3)).containsExactly(1, 2, 3);
+        scene.await(() -> scene.store(4).sessionId() != 0);
+    }
+
+    @Test
     void aNewQuorumWaitsForAllOfItsVoters() {
         scene.launch(1, 2);
         scene.scheduler.advance(10_000);
