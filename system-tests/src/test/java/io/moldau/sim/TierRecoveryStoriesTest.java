@@ -85,11 +85,34 @@ class TierRecoveryStoriesTest {
         world.broker(1).restart();
         world.runFor(30_000);
 
-        assertThat(world.bucket().keys())
-                .filteredOn(key -> key.contains(".json.replaced-"))
-                .singleElement()
-                .satisfies(
-                        key -> assertThat(world.bucket().bytes(key)).asString().contains("read_committed"));
+        List<String> kept = admin().remote().clusters().join().stream()
+                .filter(id -> id.contains(".replaced-"))
+                .toList();
+        assertThat(kept).hasSize(1);
+        assertThat(restore("--all")).contains("--cluster " + kept.get(0));
+        assertThat(settings(ConfigResource.group("queue"))).isEmpty();
+
+        restore("--all", "--cluster", kept.get(0));
+
+        assertThat(settings(ConfigResource.group("queue"))).containsEntry("share.isolation.level", "read_committed");
+    }
+
+    @Test
+    void theAdviceOfHealthGivesALeaderToReplicasWithEmptyDisks() {
+        world.addTieredBrokers(3, Map.of("moldau.remote.upload.max.age.ms", "1000"));
+        tier();
+        long end = world.endOffset(TOPIC, 0);
+        world.invariants().suspend();
+        world.brokers().forEach(SimNode::kill);
+        world.brokers().forEach(node -> node.loseDisk(0));
+        world.brokers().forEach(SimNode::start);
+        world.runFor(20_000);
+
+        assertThat(new SimCommands(world).health().findings())
+                .anyMatch(finding -> finding.remedy().contains("moldau remote restore --all"));
+        restore("--all");
+
+        world.runUntil(() -> world.endOffset(TOPIC, 0) == end, LIMIT_MS, "a leader at the bucket's end");
     }
 
     @Test

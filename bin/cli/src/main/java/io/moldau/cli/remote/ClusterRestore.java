@@ -11,6 +11,7 @@ import io.moldau.admin.RemoteAdmin.RemoteTopic;
 import io.moldau.admin.RemoteAdmin.SavedCluster;
 import io.moldau.admin.RemoteAdmin.State;
 import io.moldau.admin.TopicDescription;
+import io.moldau.broker.tier.bucket.ClusterFile;
 import io.moldau.cli.common.Failure;
 import io.moldau.config.Feature;
 import io.moldau.config.QuotaEntity;
@@ -44,6 +45,10 @@ record ClusterRestore(Admin admin, ClusterDescription here, RemoteAdmin.Options 
     void run(@Nullable String chosen, List<RemoteTopic> inBucket, TopicRestores topics) {
         List<String> described = Futures.await(admin.remote().clusters());
         String source = source(chosen, inBucket, described);
+        if (isFormerState(source)) {
+            restoreSettings(Futures.await(admin.remote().cluster(source)).orElse(NOTHING));
+            return;
+        }
         boolean isOwn = source.equals(here.id());
         List<RemoteTopic> own = TopicRestores.ofCluster(inBucket, source, here);
         List<RemoteTopic> tiered =
@@ -88,6 +93,20 @@ record ClusterRestore(Admin admin, ClusterDescription here, RemoteAdmin.Options 
         saved.shareOffsets()
                 .forEach((group, offsets) -> restoreShareOffsets(group, capped(offsets, restored), sharesOn, source));
         explain(source, found.isPresent(), chosen == null && isOwn ? described : List.of());
+        described.stream()
+                .filter(name -> name.startsWith(source + ClusterFile.REPLACED))
+                .forEach(name -> results.note("The bucket keeps former ACLs, quotas and settings of groups."
+                        + " To add those that this cluster lacks, repeat this with --cluster " + name));
+    }
+
+    private static boolean isFormerState(String name) {
+        return name.contains(ClusterFile.REPLACED);
+    }
+
+    private void restoreSettings(SavedCluster saved) {
+        restoreAcls(saved.acls());
+        restoreQuotas(saved.quotas());
+        restoreGroupSettings(saved.groupSettings());
     }
 
     private String source(@Nullable String chosen, List<RemoteTopic> inBucket, List<String> described) {
@@ -103,7 +122,7 @@ record ClusterRestore(Admin admin, ClusterDescription here, RemoteAdmin.Options 
         }
         String self = String.valueOf(here.id());
         if (owners.isEmpty()) {
-            owners.addAll(described);
+            described.stream().filter(name -> !isFormerState(name)).forEach(owners::add);
         }
         boolean hasOwn = owners.remove(self);
         if (owners.size() > 1) {
@@ -123,7 +142,7 @@ record ClusterRestore(Admin admin, ClusterDescription here, RemoteAdmin.Options 
                 "Not in the bucket: records after the last upload, records of topics that are not tiered and the"
                         + " offsets committed there, users and their passwords, delegation tokens, rules, and the settings of brokers.");
         others.stream()
-                .filter(other -> !other.equals(source))
+                .filter(other -> !other.equals(source) && !isFormerState(other))
                 .forEach(other -> results.note("The bucket also describes cluster " + other
                         + ". To finish an interrupted restore of it, add --cluster " + other + "."));
     }

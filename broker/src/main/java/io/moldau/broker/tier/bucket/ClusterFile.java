@@ -31,6 +31,9 @@ public record ClusterFile(
 
     public static final String SUFFIX = ".json";
 
+    /** Between a cluster's id and a time, names a former state with settings that the metadata has lost. */
+    public static final String REPLACED = ".replaced-";
+
     /** An ACL, with the protocol's codes for its constants. */
     public record Acl(
             byte resourceType,

@@ -174,7 +174,7 @@ public final class Descriptions {
             saved = null;
             CompletableFuture<?> put = now.equals(last)
                     ? CompletableFuture.completedFuture(true)
-                    : replace(ClusterFile.keyOf(clusterId), last, now, known == null);
+                    : replace(clusterId, last, now, known == null);
             return put.thenApply(done -> {
                 saved = now;
                 dueMs = nowMs + periodMs();
@@ -187,12 +187,14 @@ public final class Descriptions {
      * Settings that this controller has never seen may have been lost with the metadata, and not removed by a user. The
      * bucket then has their only copy, which stays under another key.
      */
-    private CompletableFuture<?> replace(String key, ClusterFile last, ClusterFile now, boolean isInherited) {
-        String aside = key + ".replaced-" + state.clock().wallMs();
+    private CompletableFuture<?> replace(String clusterId, ClusterFile last, ClusterFile now, boolean isInherited) {
+        String key = ClusterFile.keyOf(clusterId);
+        String aside = clusterId + ClusterFile.REPLACED + state.clock().wallMs();
         CompletableFuture<?> kept = isInherited && !now.hasSettingsOf(last)
-                ? bucket.call(store -> store.put(aside, BucketJson.write(last)))
+                ? bucket.call(store -> store.put(ClusterFile.keyOf(aside), BucketJson.write(last)))
                         .thenRun(() -> LOG.warn(
-                                "the cluster lacks ACLs, quotas or group settings that the bucket had; {} keeps them",
+                                "the cluster lacks ACLs, quotas or group settings that the bucket had."
+                                        + " To add them, run moldau remote restore --all --cluster {}",
                                 aside))
                 : CompletableFuture.completedFuture(true);
         return kept.thenCompose(done -> bucket.call(store -> store.put(key, BucketJson.write(now))));

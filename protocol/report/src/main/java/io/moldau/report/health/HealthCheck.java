@@ -7,6 +7,7 @@ import static io.moldau.report.health.Severity.DEGRADED;
 import io.moldau.admin.Probe.Answered;
 import io.moldau.admin.TopicDescription.PartitionDescription;
 import io.moldau.config.TopicConfig;
+import io.moldau.config.TopicTiering;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Alarm;
 import io.moldau.report.Untrusted;
@@ -147,7 +148,15 @@ enum HealthCheck implements Check {
                     "nothing can be written to or read from it",
                     wayBack(inSync, facts)
                             + " moldau partition elect --unclean shows what each other replica has, and makes one the"
-                            + " leader, which loses the records that it lacks"));
+                            + " leader, which loses the records that it lacks" + fromBucket(partitions, facts)));
+        }
+
+        private String fromBucket(List<TopicPartition> partitions, Facts facts) {
+            return partitions.stream()
+                            .anyMatch(each -> Boolean.parseBoolean(
+                                    facts.settings().ofTopic(each.topic(), TopicTiering.ENABLE, "false")))
+                    ? ". If the disks of all replicas are lost, moldau remote restore --all continues a tiered partition where the bucket ends"
+                    : "";
         }
 
         private String wayBack(List<Integer> inSync, Facts facts) {
