@@ -1,6 +1,7 @@
 package io.moldau.broker;
 
 import io.moldau.broker.control.Forwarder;
+import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.partition.RefusedReplicas;
 import io.moldau.broker.tier.Duty;
@@ -10,6 +11,7 @@ import io.moldau.broker.tier.TieredReplica;
 import io.moldau.broker.tier.bucket.Bucket;
 import io.moldau.broker.tier.bucket.BucketUse;
 import io.moldau.broker.tier.bucket.ObjectStore;
+import io.moldau.broker.tier.bucket.Site;
 import io.moldau.broker.tier.deletion.RemoteDeletions;
 import io.moldau.broker.tier.read.CacheMetric;
 import io.moldau.broker.tier.read.RemoteReaders;
@@ -30,6 +32,7 @@ import io.moldau.broker.tier.writer.WriterTokens;
 import io.moldau.config.Feature;
 import io.moldau.config.HostPort;
 import io.moldau.config.RemoteConfig;
+import io.moldau.config.ZooKeeperConfig;
 import io.moldau.protocol.metrics.Counters;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,11 +113,25 @@ final class TierGraph implements Part {
                             HostPort address = broker.address(broker.id());
                             return "broker " + broker.id() + (address == null ? "" : " at " + address);
                         },
+                        () -> siteOf(broker, store),
                         ports.random()),
                 ports.clock(),
                 () -> RemoteConfig.of(broker.configs().broker().get().settings()),
                 () -> features.inForce().level(Feature.REMOTE) > 0,
                 ports.alarms());
+    }
+
+    private static @Nullable Site siteOf(BrokerContext broker, ObjectStore bucket) {
+        HostPort address = broker.address(broker.id());
+        if (address == null) {
+            return null;
+        }
+        List<String> logDirs = broker.ports().disks().stream().map(Disk::name).toList();
+        ZooKeeperConfig zooKeeper = broker.config().zooKeeper();
+        String store = zooKeeper.embedded()
+                ? broker.config().quorum().voters() + " in " + logDirs
+                : zooKeeper.servers() + zooKeeper.chroot();
+        return new Site(broker.id(), bucket.name().replaceAll("/+$", ""), address.toString(), store, logDirs);
     }
 
     RemoteDeletions deletions() {

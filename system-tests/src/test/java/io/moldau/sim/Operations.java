@@ -48,6 +48,9 @@ final class Operations {
     /** The sessions of killed brokers, and those of a backup, end within this time. It costs nothing while all are down. */
     private static final int SESSIONS_MS = 6_100;
 
+    /** Longer than a broker waits after its start before it deletes a topic's directory in the bucket. */
+    private static final int TOPIC_DELETION_MS = 7_000;
+
     private static final int REJOIN_LIMIT_MS = 1_500;
 
     private final SmallCluster cluster;
@@ -354,6 +357,23 @@ final class Operations {
         cluster.expectGrace();
         cluster.awaitRest();
         clone.world().brokers().forEach(SimNode::retire);
+    }
+
+    void runCloneAlone() {
+        traces.add("clone");
+        cluster.stop(world.brokers());
+        SmallCluster clone = new SmallCluster(world.cloneElsewhere(), cluster.shape(), 2);
+        clone.world().dropInvariants();
+        world.runFor(SESSIONS_MS);
+        clone.start(clone.world().brokers());
+        clone.settle();
+        new SimCommands(clone.world()).ask(admin -> admin.logs().deleteRecords(ID, -1));
+        clone.expectGrace();
+        clone.awaitRest();
+        deleteTopic(clone);
+        world.runFor(TOPIC_DELETION_MS);
+        clone.world().brokers().forEach(SimNode::retire);
+        startAll();
     }
 
     static void deleteTopic(SmallCluster of) {

@@ -83,6 +83,8 @@ enum OperatorStep {
     /** The operator mistakes a clone for a backup, or a backup for a clone. */
     OWN_BUCKET_WRONGLY(false, Operations::isContested, on -> on.ownBucket(false)),
     CLONE_DELETES_TOPIC(false, Operations::canClone, on -> on.runClone(Operations::deleteTopic)),
+    /** While the original is stopped, a clone on other machines deletes all records, and then the topic. */
+    CLONE_DELETES_ALONE(false, Operations::canClone, Operations::runCloneAlone),
     /** The user orders all but the last two records deleted. */
     DELETE_RECORDS(false, on -> on.cluster().leader().isPresent(), Operations::deleteRecords);
 

@@ -136,8 +136,13 @@ public final class SimNode {
     }
 
     /** A machine of another world with this one's settings, and copies of its disks. */
-    SimNode copyInto(World other) {
-        SimNode copy = new SimNode(other, id, settings);
+    SimNode copyInto(World other, boolean sameAddresses) {
+        Map<String, String> own = new HashMap<>(settings);
+        if (!sameAddresses) {
+            own.remove("listeners");
+            own.put("zookeeper.connect", "staging:2181");
+        }
+        SimNode copy = new SimNode(other, id, (sameAddresses ? "b" : "c") + id, own);
         for (int disk = 0; disk < disks.size(); disk++) {
             copy.disk(disk).restore(disk(disk).copy(""));
         }

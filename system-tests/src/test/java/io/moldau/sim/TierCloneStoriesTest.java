@@ -3,6 +3,7 @@ package io.moldau.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.log.checkpoint.LeaderEpochFile;
+import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.broker.tier.bucket.Bucket;
 import io.moldau.broker.tier.bucket.BucketJson;
 import io.moldau.broker.tier.bucket.Manifest;
@@ -19,6 +20,7 @@ import io.moldau.sim.check.LocalLog;
 import io.moldau.sim.client.SimWriter;
 import io.moldau.sim.runtime.SimClock;
 import io.moldau.sim.runtime.SimProcess;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -162,6 +164,101 @@ class TierCloneStoriesTest {
 
         awaitAlarm(clone, true);
         assertServesItsOwn();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"retention", "records", "topic", "recall", "giving up"})
+    void aCopyElsewhereDeletesNothingOfAStoppedOriginal(String order) {
+        original.broker(1).kill();
+        List<String> objects = original.bucket().keys(Bucket.TOPICS);
+        World clone = original.cloneElsewhere();
+        clone.invariants().suspend();
+        clone.broker(1).ensureRunning();
+        awaitMoved(clone, true);
+        switch (order) {
+            case "retention" -> clone.operator().configure(TOPIC, "retention.ms", "1");
+            case "records" -> new SimCommands(clone).ask(admin -> admin.logs().deleteRecords(remote().partition(), -1));
+            case "topic" -> clone.operator().deleteTopic(TOPIC);
+            default -> {
+                clone.operator()
+                        .configure(TOPIC, "remote.log.delete.on.disable", String.valueOf(!order.equals("recall")));
+                clone.operator().configure(TOPIC, "remote.storage.enable", "false");
+            }
+        }
+        clone.runFor(10_000);
+        clone.broker(1).restart();
+        clone.runFor(20_000);
+        clone.broker(1).kill();
+
+        assertThat(original.bucket().keys()).containsAll(objects);
+        original.broker(1).start();
+        awaitAlarm(original, true);
+        assertThat(own(original, false).wasContested()).isTrue();
+        write(original, 3);
+        assertServesItsOwn();
+    }
+
+    @Test
+    void aMovedClusterUploadsAndDeletesOnceItOwnsTheBucket() {
+        original.broker(1).kill();
+        original.invariants().suspend();
+        World moved = original.cloneElsewhere();
+        moved.invariants().suspend();
+        moved.broker(1).ensureRunning();
+        write(moved, 10);
+        awaitOffload(moved);
+        awaitMoved(moved, true);
+
+        assertThat(own(moved, false).wasContested()).isTrue();
+
+        awaitMoved(moved, false);
+        moved.broker(1).restart();
+        assertDeletes(moved);
+    }
+
+    @Test
+    void brokersThatMoveOneAfterTheOtherNeedNoOperator() {
+        original.addTieredBrokers(1, Map.of());
+        for (SimNode node : original.brokers()) {
+            original.runFor(10_000);
+            node.configure("zookeeper.connect", "other:2181");
+            node.restart();
+        }
+        original.runFor(10_000);
+        original.brokers().forEach(SimNode::restart);
+
+        assertDeletes(original);
+    }
+
+    private static void awaitMoved(World world, boolean raised) {
+        world.runUntil(
+                () -> world.broker(1).alarms().isRaised(WriterGuard.MOVED_ALARM) == raised, LIMIT_MS, "the alarm");
+    }
+
+    private void assertDeletes(World world) {
+        world.invariants().suspend();
+        world.operator().configure(TOPIC, "retention.ms", "1");
+        world.runUntil(() -> remote().manifest().segmentCount() == 0, LIMIT_MS, "retention");
+        assertThat(world.brokers()).noneMatch(node -> node.alarms().isRaised(WriterGuard.MOVED_ALARM));
+    }
+
+    @Test
+    void theObjectsOutliveTheTieringIfTheOnlyDiskIsDamaged() throws IOException {
+        original.invariants().suspend();
+        original.operator().configure(TOPIC, "local.retention.ms", "-1");
+        original.operator().configure(TOPIC, "local.retention.bytes", "-1");
+        original.runFor(1_000);
+        String file = TOPIC + "-0/" + SegmentFiles.name(localStart(original), SegmentFiles.LOG);
+        write(original, 20);
+        original.runFor(2_000);
+        List<String> objects = original.bucket().keys(Bucket.TOPICS);
+        original.broker(1).disk().rot(file, original.timeline().chance());
+
+        original.operator().configure(TOPIC, "remote.storage.enable", "false");
+        original.runFor(60_000);
+
+        assertThat(localStart(original)).isZero();
+        assertThat(original.bucket().keys()).containsAll(objects);
     }
 
     @Test

@@ -128,12 +128,21 @@ public final class World {
      * shares the time and the bucket. Its brokers do not run yet, and no rule holds for it.
      */
     public World cloneCluster() {
+        return cloneCluster(true);
+    }
+
+    /** The same on machines with other names. */
+    World cloneElsewhere() {
+        return cloneCluster(false);
+    }
+
+    private World cloneCluster(boolean sameAddresses) {
         World clone = new World(seed, timeline);
         String name = "clone" + timeline.steps();
         clone.bootIds((machine, boots) -> name + "-" + machine + "-" + boots);
         clone.bucket = bucket;
         clone.zooKeeper.restore(zooKeeper.tree().backUp());
-        brokers.forEach((id, node) -> clone.add(node.copyInto(clone)));
+        brokers.forEach((id, node) -> clone.add(node.copyInto(clone, sameAddresses)));
         return clone;
     }
 

@@ -10,6 +10,9 @@ public interface SoleWriter {
     /** The era of a bucket that no operator has had to give to one of two writers. */
     int FIRST_ERA = 1;
 
+    /** Why a deletion waits for {@link #isOriginal}. */
+    String MAY_BE_COPY = "no broker runs where this cluster has last used the bucket, so the cluster may be a copy";
+
     /** For a bucket that no other cluster can reach. */
     SoleWriter UNRIVALLED = new SoleWriter() {
         @Override
@@ -19,6 +22,11 @@ public interface SoleWriter {
 
         @Override
         public boolean hasRenewedSince(long sinceMs) {
+            return true;
+        }
+
+        @Override
+        public boolean isOriginal() {
             return true;
         }
 
@@ -51,6 +59,12 @@ public interface SoleWriter {
      * brings that about within seconds, unless there is a second writer.
      */
     boolean hasRenewedSince(long sinceMs);
+
+    /**
+     * Whether the cluster is known to be no copy of a stopped one. Until then no order of its users may remove records
+     * from the bucket or a manifest. Stays true once it is.
+     */
+    boolean isOriginal();
 
     /**
      * Like {@link #hasRenewedSince}, and any other writer has had the time to object since. After a start that includes

@@ -127,7 +127,7 @@ public interface RemoteAdmin {
     /** The topics in the bucket whose names pass a test, sorted by name. Reads the manifest of each partition. */
     CompletableFuture<List<RemoteTopic>> topics(Predicate<String> wanted);
 
-    /** The ids of the clusters that have saved their state in the bucket. */
+    /** The ids of the clusters that have saved their state in the bucket, and {@code <id>.replaced-<ms>} for former states. */
     CompletableFuture<List<String>> clusters();
 
     /** What a cluster has saved; empty if the bucket has nothing of it. */
@@ -143,7 +143,8 @@ public interface RemoteAdmin {
     CompletableFuture<Restored> restore(String topic, Uuid id, Options options);
 
     /**
-     * Makes this cluster the writer of its bucket after the alarm {@code bucket-contested}. Takes up to 25 s, and fails if
+     * Makes this cluster the writer of its bucket after the alarm {@code bucket-contested} or {@code cluster-moved}.
+     * Takes up to 25 s, and fails if
      * the other writer still runs.
      *
      * @param fromBackup whether partitions continue where the bucket ends; otherwise the records that the bucket has

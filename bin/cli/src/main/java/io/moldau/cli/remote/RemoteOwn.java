@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 /** {@code moldau remote own}. */
 @Command(
         description = {
-            "Makes this cluster the writer of its bucket, after the alarm bucket-contested.",
+            "Makes this cluster the writer of its bucket, after the alarm bucket-contested or cluster-moved.",
             "Never run it on a copy that shares the bucket with its original: give the copy another moldau.remote.url first.",
             "It takes up to 25 s, in which a second writer that still runs objects."
         })
@@ -32,7 +32,7 @@ public final class RemoteOwn extends AdminCommand {
         console.out()
                 .println(
                         Futures.await(admin.remote().own(fromBackup))
-                                ? "This cluster writes the bucket now. Its leaders compare the bucket's segments with their logs, and set aside those that differ."
+                                ? "This cluster writes the bucket now. After a contest its leaders compare the bucket's segments with their logs, and set aside those that differ."
                                 : "The bucket is not contested; nothing has changed.");
     }
 }

@@ -7,6 +7,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.checkpoint.EpochStart;
 import io.moldau.broker.log.directory.PartitionDirectory;
+import io.moldau.broker.tier.SoleWriter;
 import io.moldau.broker.tier.TierShard;
 import io.moldau.broker.tier.TieredReplica;
 import io.moldau.broker.tier.bucket.Manifest;
@@ -104,6 +105,8 @@ record BucketStray(TieredReplica leader, Manifest.SetAside aside, DescribedLog d
                     if (heldFrom(without) > heldFrom(manifest)) {
                         throw new ApiException(
                                 ErrorCode.INVALID_REQUEST, "the leader's log continues in " + description.directory());
+                    } else if (!leader.ports().writer().isOriginal()) {
+                        throw new ApiException(ErrorCode.INVALID_REQUEST, SoleWriter.MAY_BE_COPY);
                     }
                     return leader.manifests().write(without);
                 })

@@ -1,6 +1,9 @@
 package io.moldau.broker.tier.bucket;
 
+import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * Which of the clusters with one id has last declared itself the writer of a bucket. Immutable.
@@ -13,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
  * @param era rises when an operator settles which cluster writes
  * @param disksWin whether that operator has chosen the logs on the disks over what the bucket had beyond them
  * @param takeOvers rises when a cluster with another id takes a topic over
+ * @param vouched the sequence of the last token of a broker that was known to be no copy
+ * @param sites where such brokers have last run, in the order of their ids
  */
 public record WriterFile(
         int version,
@@ -22,7 +27,9 @@ public record WriterFile(
         String rival,
         int era,
         boolean disksWin,
-        int takeOvers) {
+        int takeOvers,
+        @Added("0") long vouched,
+        @Added("[]") List<Site> sites) {
     public static final int VERSION = 1;
 
     /** Below it each cluster id has its file. */
@@ -35,7 +42,15 @@ public record WriterFile(
     }
 
     public WriterFile contestedBy(String broker) {
-        return new WriterFile(version, sequence, token, holder, broker, era, disksWin, takeOvers);
+        return new WriterFile(version, sequence, token, holder, broker, era, disksWin, takeOvers, vouched, sites);
+    }
+
+    /** As a broker writes it that is known to be no copy. */
+    public WriterFile vouchedAt(Site site) {
+        List<Site> all = Stream.concat(sites.stream().filter(each -> each.broker() != site.broker()), Stream.of(site))
+                .sorted(Comparator.comparingInt(Site::broker))
+                .toList();
+        return new WriterFile(version, sequence, token, holder, rival, era, disksWin, takeOvers, sequence, all);
     }
 
     /**
@@ -60,7 +75,9 @@ public record WriterFile(
                     file.rival,
                     file.era,
                     file.disksWin,
-                    file.takeOvers + 1));
+                    file.takeOvers + 1,
+                    file.vouched,
+                    file.sites));
             return bucket.call(store -> store.putIf(key, next, found.version()))
                     .thenCompose(version -> version == null
                             ? noteTakeOver(bucket, key, attempts - 1)

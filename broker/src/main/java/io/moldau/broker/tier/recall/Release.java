@@ -9,9 +9,11 @@ import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.partition.Role;
 import io.moldau.broker.tier.Duty;
 import io.moldau.broker.tier.ManifestKeeper;
+import io.moldau.broker.tier.SoleWriter;
 import io.moldau.broker.tier.TieredReplica;
 import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.RemotePartition;
+import io.moldau.broker.tier.upload.DiskProof;
 import io.moldau.broker.tier.upload.Lineage;
 import io.moldau.broker.tier.upload.Orphans;
 import io.moldau.broker.tier.upload.Salvage;
@@ -41,6 +43,7 @@ public final class Release implements Duty {
     private final TieredReplica replica;
     private final ManifestKeeper manifests;
     private final RecallChecks checks;
+    private final DiskProof proof;
     private final RecallJob job;
 
     /** The leader epoch to which the other fields belong, or −1. */
@@ -58,6 +61,7 @@ public final class Release implements Duty {
         this.replica = replica;
         this.manifests = replica.manifests();
         this.checks = checks;
+        this.proof = new DiskProof(replica);
         this.job = new RecallJob(
                 replica,
                 "objects of " + replica.partition().id(),
@@ -134,6 +138,8 @@ public final class Release implements Duty {
                     manifests.obstacle());
             dueMs = NEVER;
             return completedFuture(false);
+        } else if (!replica.ports().writer().isOriginal()) {
+            return CompletableFuture.failedFuture(new IOException(SoleWriter.MAY_BE_COPY));
         } else if (manifest == null) {
             // A first upload may have begun.
             RemotePartition objects = replica.objects();
@@ -181,10 +187,17 @@ public final class Release implements Duty {
     private CompletableFuture<Optional<String>> objection(Manifest manifest) {
         Log log = replica.log();
         long common = Lineage.commonEnd(log, manifest);
-        if (!isOnDisk(manifest) && !tiering().deleteOnDisable()) {
+        if (tiering().deleteOnDisable()) {
+            return askReplicas(common);
+        } else if (!isOnDisk(manifest)) {
             return completedFuture(
                     Optional.of("the leader lacks the bucket's " + new OffsetRange(common, manifest.endOffset())));
         }
+        return proof.objection(manifest, this::goesOn)
+                .thenCompose(found -> found.isPresent() ? completedFuture(found) : askReplicas(common));
+    }
+
+    private CompletableFuture<Optional<String>> askReplicas(long common) {
         List<Integer> assigned = assigned();
         CompletableFuture<Optional<String>> first = completedFuture(Optional.empty());
         for (int broker : assigned) {

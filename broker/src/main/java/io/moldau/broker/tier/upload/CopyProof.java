@@ -123,7 +123,7 @@ final class CopyProof {
                 : served;
     }
 
-    private CompletableFuture<Boolean> isSame(Manifest manifest, RemoteSegment segment) {
+    CompletableFuture<Boolean> isSame(Manifest manifest, RemoteSegment segment) {
         OffsetRange offsets = onDisk(manifest, segment);
         boolean hasHead = offsets.start() == segment.baseOffset();
         boolean hasTail = offsets.end() == segment.endOffset();

@@ -64,7 +64,9 @@ public final class Orphans implements Duty {
     public @Nullable CompletableFuture<?> step() {
         Manifest claimed = Tiering.claimed(replica);
         // A leader claims first: that decides the objects of the upload that has failed.
-        if (!Tiering.isUsable(replica) || (claimed == null && Tiering.isInCharge(replica))) {
+        if (!Tiering.isUsable(replica)
+                || !replica.ports().writer().isOriginal()
+                || (claimed == null && Tiering.isInCharge(replica))) {
             return null;
         }
         long nowMs = replica.ports().clock().monotonicMs();

@@ -112,7 +112,7 @@ public final class RemoteRetention implements Duty {
     @Override
     public @Nullable CompletableFuture<?> step() {
         Manifest manifest = Tiering.claimed(replica);
-        if (manifest == null) {
+        if (manifest == null || !replica.ports().writer().isOriginal()) {
             return null;
         } else if (manifest.startOffset() < log.orderedStartOffset()) {
             return follow(manifest, Math.max(manifest.startOffset(), log.orderedStartOffset()));

@@ -26,12 +26,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether a broker may change the bucket. It renews the cluster's token after its start, and then lets a grace
  * pass: the brokers of another writer read the token at intervals, and contest one that their metadata store lacks.
- * While the token is contested, no broker of either cluster writes or deletes.
+ * While the token is contested, no broker of either cluster writes or deletes. A stopped cluster contests nothing,
+ * so deletions also need the broker's {@link Standing}.
  *
  * <p>Owned by the controller loop; any thread may call the public methods.
  */
 public final class WriterGuard implements SoleWriter {
     public static final String ALARM = "bucket-contested";
+    public static final String MOVED_ALARM = "cluster-moved";
 
     private static final long MIN_PERIOD_MS = 100;
     private static final long MAX_PERIOD_MS = 5_000;
@@ -51,6 +53,7 @@ public final class WriterGuard implements SoleWriter {
     private record Seizure(boolean disksWin, CompletableFuture<Boolean> wasContested) {}
 
     private final WriterTokens tokens;
+    private final Standing standing;
     private final Loop loop;
     private final Clock clock;
     private final Supplier<RemoteConfig> config;
@@ -86,6 +89,7 @@ public final class WriterGuard implements SoleWriter {
     public WriterGuard(
             WriterTokens tokens, Clock clock, Supplier<RemoteConfig> config, BooleanSupplier inForce, Alarms alarms) {
         this.tokens = tokens;
+        this.standing = tokens.standing();
         this.loop = tokens.bucket().loop();
         this.clock = clock;
         this.config = config;
@@ -132,8 +136,14 @@ public final class WriterGuard implements SoleWriter {
     }
 
     @Override
+    public boolean isOriginal() {
+        return standing.isKnown();
+    }
+
+    @Override
     public boolean mayDeleteTopic(long orderedMs) {
-        return hasRenewedSince(orderedMs)
+        return isOriginal()
+                && hasRenewedSince(orderedMs)
                 && settledMs >= orderedMs
                 && resumedMs <= clock.monotonicMs() - config.get().recheckMs();
     }
@@ -154,10 +164,10 @@ public final class WriterGuard implements SoleWriter {
     }
 
     /**
-     * Makes this cluster the writer of a contested bucket, on an operator's order.
+     * Makes this cluster the writer of a contested bucket, or the original after a move, on an operator's order.
      *
      * @param fromBackup whether the bucket has a later state of this very cluster, and not the records of a copy
-     * @return after the grace, whether the bucket was contested; fails with an {@link IOException} if it is again
+     * @return after the grace, whether the order was needed; fails with an {@link IOException} at a new contest
      */
     public CompletableFuture<Boolean> own(boolean fromBackup) {
         var seized = new CompletableFuture<Boolean>();
@@ -190,11 +200,7 @@ public final class WriterGuard implements SoleWriter {
         long begunMs = clock.monotonicMs();
         Seizure order = seizures.poll();
         var unused = tokens.look()
-                .thenCompose(first -> (order == null || !first.isContested()
-                                ? completedFuture(first)
-                                : tokens.seize(order.disksWin()))
-                        .thenCompose(look -> proceed(look, begunMs))
-                        .thenApply(done -> first.isContested()))
+                .thenCompose(look -> order == null ? proceed(look, begunMs) : obey(order, look, begunMs))
                 .whenComplete((wasContested, error) -> {
                     busy = false;
                     timer = loop.schedule(seizures.isEmpty() ? periodMs() : 0, this::round);
@@ -212,10 +218,22 @@ public final class WriterGuard implements SoleWriter {
                 });
     }
 
+    /** Completes with whether the order was needed. */
+    private CompletableFuture<Boolean> obey(Seizure order, WriterTokens.Look first, long begunMs) {
+        if (!first.isContested()) {
+            standing.onRead(first.file());
+        }
+        boolean isNeeded = first.isContested() || !standing.isKnown();
+        standing.onOrder();
+        return (first.isContested() ? tokens.seize(order.disksWin()) : completedFuture(first))
+                .thenCompose(look -> proceed(look, begunMs))
+                .thenApply(done -> isNeeded);
+    }
+
     private CompletableFuture<Boolean> proceed(WriterTokens.Look look, long begunMs) {
         if (!accept(look, begunMs)) {
             return completedFuture(false);
-        } else if (renewedMs != NEVER && renewedMs >= wantedMs.get()) {
+        } else if (renewedMs != NEVER && renewedMs >= wantedMs.get() && !standing.hasNewsFor(look.file())) {
             return completedFuture(permit(begunMs));
         }
         long renewalMs = clock.monotonicMs();
@@ -255,6 +273,8 @@ public final class WriterGuard implements SoleWriter {
         }
         contest = null;
         alarms.clear(ALARM);
+        standing.onRead(file);
+        reportMove();
         checkedUntilMs = atMs + VALID_PERIODS * periodMs();
         drain(readers).forEach(reader -> reader.complete(true));
         return true;
@@ -274,6 +294,21 @@ public final class WriterGuard implements SoleWriter {
             drain(writers).forEach(writer -> writer.complete(true));
         }
         return settledMs != NEVER;
+    }
+
+    /** Within the grace a peer vouches for a new broker. */
+    private void reportMove() {
+        if (standing.isKnown()) {
+            alarms.clear(MOVED_ALARM);
+        } else if (settledMs != NEVER && standing.hasMoved()) {
+            alarms.raise(
+                    MOVED_ALARM,
+                    Alarm.Level.WARNING,
+                    MAY_BE_COPY + ". It deletes no records in "
+                            + tokens.bucket().store().name(),
+                    "If it is a copy, stop it and give it a copy of the bucket under another " + RemoteConfig.URL
+                            + ". If it is the original with new addresses or paths, run moldau remote own.");
+        }
     }
 
     private void onContested(WriterFile file) {

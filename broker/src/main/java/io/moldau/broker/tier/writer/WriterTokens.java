@@ -7,6 +7,7 @@ import io.moldau.broker.tier.bucket.Bucket;
 import io.moldau.broker.tier.bucket.BucketJson;
 import io.moldau.broker.tier.bucket.DamagedObjectException;
 import io.moldau.broker.tier.bucket.ObjectStore;
+import io.moldau.broker.tier.bucket.Site;
 import io.moldau.broker.tier.bucket.WriterFile;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.OpResult;
@@ -55,19 +56,33 @@ public final class WriterTokens {
     private final MetadataStore store;
     private final String key;
     private final Supplier<String> broker;
+    private final Standing standing;
     private final RandomGenerator random;
 
     /** The last token that was found to be this cluster's; seeing it again needs no metadata store. */
     private String ownToken = "";
 
-    /** @param broker describes this broker to the operator of another cluster */
+    /**
+     * @param broker describes this broker to the operator of another cluster
+     * @param site null while the broker is not registered
+     */
     public WriterTokens(
-            Bucket bucket, MetadataStore store, String clusterId, Supplier<String> broker, RandomGenerator random) {
+            Bucket bucket,
+            MetadataStore store,
+            String clusterId,
+            Supplier<String> broker,
+            Supplier<@Nullable Site> site,
+            RandomGenerator random) {
         this.bucket = bucket;
         this.store = store;
         this.key = WriterFile.keyOf(clusterId);
         this.broker = broker;
+        this.standing = new Standing(site);
         this.random = random;
+    }
+
+    Standing standing() {
+        return standing;
     }
 
     Bucket bucket() {
@@ -170,7 +185,7 @@ public final class WriterTokens {
     }
 
     private WriterFile fileOf(RemoteWriterNode node, Look before, boolean disksWin) {
-        return new WriterFile(
+        return standing.signed(new WriterFile(
                 WriterFile.VERSION,
                 node.sequence(),
                 node.tokens().get(node.tokens().size() - 1),
@@ -178,7 +193,9 @@ public final class WriterTokens {
                 "",
                 node.era(),
                 disksWin,
-                before.file() == null ? 0 : before.file().takeOvers());
+                before.file() == null ? 0 : before.file().takeOvers(),
+                before.file() == null ? 0 : before.file().vouched(),
+                before.file() == null ? List.of() : before.file().sites()));
     }
 
     private CompletableFuture<@Nullable String> put(WriterFile file, Look before) {

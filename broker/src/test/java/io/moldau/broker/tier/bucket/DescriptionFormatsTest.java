@@ -71,9 +71,18 @@ class DescriptionFormatsTest {
 
     @Test
     void theWritersTokenInTheBucket() {
-        assertStoredAs(new WriterFile(1, 7, "00c0ffee00c0ffee", "broker 1", "broker 2", 2, true, 3), """
+        assertStoredAs(new WriterFile(1, 7, "00c0ffee00c0ffee", "broker 1", "broker 2", 2, true, 3, 0, List.of()), """
                 {"version":1,"sequence":7,"token":"00c0ffee00c0ffee","holder":"broker 1","rival":"broker 2",\
                 "era":2,"disksWin":true,"takeOvers":3,"checksum":"27a4e49a"}""");
+    }
+
+    @Test
+    void theSitesOfTheWritersBrokers() {
+        var site = new Site(1, "s3://b/p", "b1:9092", "zk:2181", List.of("/data"));
+        assertStoredAs(new WriterFile(1, 7, "00", "broker 1", "", 1, false, 0, 6, List.of(site)), """
+                {"version":1,"sequence":7,"token":"00","holder":"broker 1","rival":"","era":1,"disksWin":false,\
+                "takeOvers":0,"vouched":6,"sites":[{"broker":1,"bucket":"s3://b/p","address":"b1:9092",\
+                "store":"zk:2181","logDirs":["/data"]}],"checksum":"1f288629"}""");
     }
 
     @Test

@@ -1,0 +1,34 @@
+package io.moldau.broker.tier.bucket;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Where a broker runs: the facts that a restart keeps, and that an operator changes to run a copy. Immutable.
+ *
+ * @param bucket the name under which the broker knows the bucket
+ * @param address that it advertises to other brokers
+ * @param store the address of the metadata store, and its directories if the broker's disks have it
+ * @param logDirs the paths of its log directories
+ */
+public record Site(int broker, String bucket, String address, String store, List<String> logDirs) {
+
+    /** Whether this is a broker of the cluster that has recorded these sites, or has a bucket of its own. */
+    public boolean continues(List<Site> recorded) {
+        // No peer can vouch for a sole broker with a new address, store or disk.
+        int allowed = recorded.size() == 1 ? 1 : 0;
+        return recorded.isEmpty()
+                || recorded.stream().noneMatch(each -> each.bucket.equals(bucket))
+                || recorded.stream().anyMatch(each -> each.broker == broker && changesSince(each) <= allowed);
+    }
+
+    private long changesSince(Site before) {
+        return Stream.of(
+                        !address.equals(before.address),
+                        !store.equals(before.store),
+                        Collections.disjoint(logDirs, before.logDirs))
+                .filter(changed -> changed)
+                .count();
+    }
+}

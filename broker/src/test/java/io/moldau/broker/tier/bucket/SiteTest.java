@@ -1,0 +1,39 @@
+package io.moldau.broker.tier.bucket;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SiteTest {
+    private static final Site FIRST = new Site(1, "s3://b", "b1", "zk", List.of("/a", "/b"));
+    private static final Site SECOND = new Site(2, "s3://b", "b2", "zk", List.of("/a", "/b"));
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "a restart,              1, s3://b, b1, zk,    /a /b, true,  true",
+        "one new disk,           1, s3://b, b1, zk,    /a /c, true,  true",
+        "a bucket of its own,    1, s3://c, c1, other, /c,    true,  true",
+        "a new address,          1, s3://b, c1, zk,    /a /b, true,  false",
+        "a new store,            1, s3://b, b1, other, /a /b, true,  false",
+        "new paths,              1, s3://b, b1, zk,    /c,    true,  false",
+        "a copy on another host, 1, s3://b, c1, other, /a /b, false, false",
+        "a copy on this host,    1, s3://b, b1, other, /c,    false, false",
+        "a new broker,           3, s3://b, b3, zk,    /a /b, false, false"
+    })
+    void continuesTheCluster(
+            String name,
+            int id,
+            String bucket,
+            String address,
+            String store,
+            String dirs,
+            boolean alone,
+            boolean ofTwo) {
+        var site = new Site(id, bucket, address, store, List.of(dirs.split(" ")));
+
+        assertThat(site.continues(List.of(FIRST))).isEqualTo(alone);
+        assertThat(site.continues(List.of(FIRST, SECOND))).isEqualTo(ofTwo);
+    }
+}
