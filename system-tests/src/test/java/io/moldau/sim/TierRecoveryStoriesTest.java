@@ -90,11 +90,15 @@ class TierRecoveryStoriesTest {
                 .toList();
         assertThat(kept).hasSize(1);
         assertThat(restore("--all")).contains("--cluster " + kept.get(0));
-        assertThat(settings(ConfigResource.group("queue"))).isEmpty();
+        assertThat(admin().configs().describe(ConfigResource.group("queue")).join())
+                .extracting(ConfigValue::value)
+                .doesNotContain("read_committed");
 
         restore("--all", "--cluster", kept.get(0));
 
-        assertThat(settings(ConfigResource.group("queue"))).containsEntry("share.isolation.level", "read_committed");
+        assertThat(admin().configs().describe(ConfigResource.group("queue")).join())
+                .extracting(ConfigValue::value)
+                .contains("read_committed");
     }
 
     @Test

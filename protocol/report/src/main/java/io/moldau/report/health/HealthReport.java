@@ -3,6 +3,7 @@ package io.moldau.report.health;
 import io.moldau.admin.Admin;
 import io.moldau.admin.UnreachableException;
 import io.moldau.config.TopicConfig;
+import io.moldau.config.TopicTiering;
 import io.moldau.report.Pause;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
@@ -66,7 +67,8 @@ public record HealthReport(Verdict verdict, String summary, List<Finding> findin
     public static HealthReport of(Admin admin, InstantSource clock, Pause pause, Consumer<String> gaps) {
         FactCollector collector = new FactCollector(admin, clock, pause);
         try {
-            Facts facts = collector.collect(Set.of("min.insync.replicas", TopicConfig.UNCONFIRMED));
+            Facts facts =
+                    collector.collect(Set.of("min.insync.replicas", TopicTiering.ENABLE, TopicConfig.UNCONFIRMED));
             List<Finding> findings = Check.examine(facts, CHECKS);
             collector.gaps().forEach(gaps);
             Verdict verdict = findings.isEmpty()
