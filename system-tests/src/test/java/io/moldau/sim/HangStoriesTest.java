@@ -164,7 +164,8 @@ class HangStoriesTest {
     @ValueSource(booleans = {false, true})
     void anOutageOfTheStoreChangesNothing(boolean onQuorum) {
         start(onQuorum);
-        // A client of ZooKeeper may take 3 s more to connect again, and gives its session up after 6 s.
+        // A stopped SimZooKeeper leaves an attempt to connect unanswered for 2 s, and the next follows within 1 s.
+        // A client gives its session up after 6 s, so only an outage below 3 s is sure to keep every session.
         requireNoFailover(onQuorum ? new Fault.QuorumOutage() : new Fault.StoreOutage(), onQuorum ? 3_500 : 2_900);
     }
 

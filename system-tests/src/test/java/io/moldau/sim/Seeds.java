@@ -12,7 +12,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 
@@ -52,7 +51,7 @@ final class Seeds {
         ExecutorService pool = Executors.newFixedThreadPool(threads);
         AtomicLong next = new AtomicLong(FROM);
         AtomicLong events = new AtomicLong();
-        AtomicInteger stranded = new AtomicInteger();
+        Queue<Long> stranded = new ConcurrentLinkedQueue<>();
         Queue<FailedRunException> failed = new ConcurrentLinkedQueue<>();
         List<Future<Integer>> results = new ArrayList<>();
         for (int thread = 0; thread < threads; thread++) {
@@ -68,7 +67,9 @@ final class Seeds {
                         failed.add(e);
                         System.out.println(name + ": " + e.summary());
                     }
-                    stranded.addAndGet(simulation.isStranded() ? 1 : 0);
+                    if (simulation.isStranded()) {
+                        stranded.add(seed);
+                    }
                     events.addAndGet(simulation.world().timeline().steps());
                     runs++;
                 }
@@ -84,13 +85,13 @@ final class Seeds {
         System.out.printf(
                 "%s: %d seeds from %d on, %d events,  %.0f per minute, %d ms of CPU each;"
                         + " %d runs ended early: the whole ISR of a partition had lost writes%n",
-                name, runs, FROM, events.get(), runs / minutes, cpuMs() / runs, stranded.get());
+                name, runs, FROM, events.get(), runs / minutes, cpuMs() / runs, stranded.size());
         if (!failed.isEmpty()) {
             throw failed.element();
         }
-        assertThat(stranded.get())
-                .as("runs that ended before the check of the clients")
-                .isLessThanOrEqualTo(runs / 20);
+        assertThat(stranded)
+                .as("seeds that ended before the check of the clients")
+                .hasSizeLessThanOrEqualTo(runs / 20);
     }
 
     private static long cpuMs() {

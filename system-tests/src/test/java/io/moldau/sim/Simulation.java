@@ -307,10 +307,13 @@ final class Simulation implements Run {
         for (int partition = 0; partition < PARTITIONS; partition++) {
             TopicPartition recovering = new TopicPartition(TOPIC, partition);
             long before = writer.acknowledged(partition);
-            await(
-                    () -> writer.acknowledged(recovering.partition()) > before + 1 || isStranded(recovering),
-                    RECOVERY_LIMIT_MS,
-                    recovering + " accepts writes again");
+            // Most stranded partitions get a leader too: the controller compares the logs once all replicas are back.
+            BooleanSupplier recovered =
+                    () -> writer.acknowledged(recovering.partition()) > before + 1 && !isStranded(recovering);
+            if (!world.timeline().runUntil(recovered, RECOVERY_LIMIT_MS) && !isStranded(recovering)) {
+                throw new AssertionError(
+                        "not within " + RECOVERY_LIMIT_MS + " ms: " + recovering + " accepts writes again");
+            }
             all &= !isStranded(recovering);
         }
         return all;
