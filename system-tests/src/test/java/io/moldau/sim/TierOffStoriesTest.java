@@ -416,6 +416,28 @@ class TierOffStoriesTest {
         assertThat(log(late).endOffset()).isEqualTo(log(leader()).endOffset());
     }
 
+    @Test
+    void anOldDiskThatReliesOnDeletedObjectsIsNotInSync() {
+        tierAndRest();
+        SimNode late = follower();
+        late.kill();
+        List<SimDisk.Copy> old =
+                late.disks().stream().map(disk -> disk.copy("")).toList();
+        late.ensureRunning();
+        set(TopicTiering.ENABLE, "false");
+        untilReleased(0);
+        late.kill();
+        until(() -> !world.store().inSync(PARTITION).contains(late.id()), "a smaller ISR");
+        late.disk(0).restore(old.get(0));
+        late.disk(1).restore(old.get(1));
+        bucket.slow(100);
+
+        late.ensureRunning();
+
+        until(() -> world.store().inSync(PARTITION).contains(late.id()), "the whole ISR");
+        assertThat(log(late).localStartOffset()).isZero();
+    }
+
     static LongStream seeds() {
         return LongStream.rangeClosed(1, Long.getLong("sim.recalls", 3));
     }

@@ -299,6 +299,19 @@ public final class FollowerLog {
     }
 
     /**
+     * The offset below which a replica outside the ISR relies on the bucket although tiering is off, or −1. The leader may
+     * have deleted those objects while the replica was not assigned, or since its disk was copied.
+     */
+    public long unrecalledEnd() {
+        return !wasInSync
+                        && log.tier().hasRemoteRecords()
+                        && !log.config().isUnconfirmed()
+                        && !TopicTiering.of(log.config()).enabled()
+                ? log.localStartOffset()
+                : -1;
+    }
+
+    /**
      * Removes all records and continues where the bucket ends, if that is beyond this log's records.
      *
      * @param startOfLeader the leader's log start offset, or −1

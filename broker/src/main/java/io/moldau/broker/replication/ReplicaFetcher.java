@@ -120,6 +120,8 @@ final class ReplicaFetcher {
         replicas.put(replica.partition(), replica);
         if (log.prefersTail()) {
             tails.prefer(replica);
+        } else if (log.unrecalledEnd() >= 0) {
+            tails.awaitRecall(replica);
         } else {
             addToSession(replica);
         }

@@ -18,6 +18,8 @@ final class TailStarts {
     /** How long a replica waits for the store before it copies everything that the leader has. */
     private static final long PATIENCE_MS = 5_000;
 
+    private static final long LOOK_MS = 100;
+
     /** Takes a replica that cannot continue for now. */
     interface Failures {
         void fail(FetchedReplica replica, ErrorCode error, @Nullable String message);
@@ -51,6 +53,24 @@ final class TailStarts {
             patience.cancel();
             end.run();
         }));
+    }
+
+    /**
+     * Keeps a replica out of the ISR until a first segment has returned from the bucket, or the recall has had the time to
+     * find the objects gone and to set the log aside.
+     */
+    void awaitRecall(FetchedReplica replica) {
+        Object attempt = new Object();
+        attempts.put(replica, attempt);
+        awaitRecall(replica, attempt, replica.log().unrecalledEnd(), PATIENCE_MS);
+    }
+
+    private void awaitRecall(FetchedReplica replica, Object attempt, long end, long leftMs) {
+        if (leftMs > 0 && attempt.equals(attempts.get(replica)) && replica.log().unrecalledEnd() == end) {
+            loop.schedule(LOOK_MS, () -> awaitRecall(replica, attempt, end, leftMs - LOOK_MS));
+        } else if (attempts.remove(replica, attempt)) {
+            resume.accept(replica);
+        }
     }
 
     /** For a replica whose next records only the bucket has. */
