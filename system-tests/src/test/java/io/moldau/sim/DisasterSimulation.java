@@ -373,6 +373,8 @@ final class DisasterSimulation implements Run {
             createTopic();
             await(world.operator()::isDone, world.operator());
         }
+        // Until the controller has found a lost id, the store names a leader that does not lead.
+        holdsWithin(PATIENCE_MS, () -> world.store().topicId(TOPIC) != null);
         world.runFor(GAP_MS);
         if (halt == Halt.POWER_CUT) {
             requireRecords(); // the controller has compared the logs, and needs no help to choose

@@ -89,6 +89,8 @@ final class TieredRun {
     void awaitEnd() {
         if (world.store().settings(Simulation.TOPIC).containsKey(TopicConfig.UNCONFIRMED)) {
             new SimCommands(world).confirm(); // uploads wait for that
+            // The command says so when it brings back a pause that the bucket has saved.
+            world.operator().configure(Simulation.TOPIC, TopicTiering.COPY_DISABLE, null);
         }
         seeker.settle();
         int goal = seeker.found() + 3;
