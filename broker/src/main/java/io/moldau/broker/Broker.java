@@ -322,8 +322,7 @@ public final class Broker {
                                 : BrokerAbilities.tokenOf(
                                         RemoteConfig.of(config.settings()).url()));
         Registration registration = new Registration(id(), ports, membership, metadata);
-        CompletableFuture<Void> registered =
-                registration.begin(node, config.sessionTimeoutMs(), control, logs.store()::clearLostWrites);
+        CompletableFuture<Void> registered = registration.begin(node, config.sessionTimeoutMs(), control, logs.store());
         listeners.follow(registration::advertise);
         return registered.thenApply(live -> {
             logs.witness().start();

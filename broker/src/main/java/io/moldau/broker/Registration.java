@@ -1,6 +1,9 @@
 package io.moldau.broker;
 
+import io.moldau.broker.control.TopicFactReads;
+import io.moldau.broker.log.store.LogStore;
 import io.moldau.broker.metadata.MetadataCache;
+import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.config.Endpoint;
 import io.moldau.config.InterBrokerProtocol;
 import io.moldau.controller.cluster.BrokerRegistration;
@@ -47,11 +50,10 @@ final class Registration {
      * Registers the broker, whose listeners are open.
      *
      * @param sessionTimeoutMs of the sessions with the metadata store
-     * @param onLostWritesHandled runs when the controller has removed this broker from every ISR because of lost writes
+     * @param logs keep their mark of lost writes until the controller has removed this broker from every ISR
      * @return completes when the cluster's metadata lists the broker as live: from then on it serves clients
      */
-    CompletableFuture<Void> begin(
-            BrokerNode node, int sessionTimeoutMs, ControlPlane control, Runnable onLostWritesHandled) {
+    CompletableFuture<Void> begin(BrokerNode node, int sessionTimeoutMs, ControlPlane control, LogStore logs) {
         lostWrites = node.lostWrites();
         BrokerRegistrar registrar = new BrokerRegistrar(
                 ports.store(),
@@ -65,10 +67,16 @@ final class Registration {
             checkController(image.controllerId());
             if (image.isLive(brokerId)) {
                 live.complete(null);
-                registrar.clearLastRun();
-                if (lostWrites) {
-                    lostWrites = false;
-                    onLostWritesHandled.run();
+                if (!lostWrites) {
+                    registrar.clearLastRun();
+                } else {
+                    ifControllerHasTopics(logs, image, () -> {
+                        if (lostWrites) {
+                            lostWrites = false;
+                            registrar.clearLastRun();
+                            logs.clearLostWrites();
+                        }
+                    });
                 }
             }
         });
@@ -80,6 +88,25 @@ final class Registration {
             membership.join(registrar, control.controller(), registered -> onRegistered(registered, control));
         });
         return live;
+    }
+
+    /** A controller leaves out a topic whose node lacks its id, and so has not changed its ISRs yet. */
+    private void ifControllerHasTopics(LogStore logs, MetadataImage image, Runnable action) {
+        List<String> unknown = logs.logs().stream()
+                .map(log -> log.partition().topic())
+                .filter(topic -> image.topic(topic) == null)
+                .distinct()
+                .sorted()
+                .toList();
+        if (unknown.isEmpty()) {
+            action.run();
+            return;
+        }
+        new TopicFactReads(ports.store(), ports.controllerLoop()).read(unknown, stored -> {
+            if (stored.values().stream().allMatch(topic -> topic.node() == null || topic.deleting())) {
+                action.run();
+            }
+        });
     }
 
     /** Only a registered broker learns the controller's protocol. One that serves clients already keeps running. */

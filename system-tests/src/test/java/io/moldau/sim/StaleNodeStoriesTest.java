@@ -2,10 +2,14 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.controller.store.ControllerNode;
+import io.moldau.controller.store.StorePaths;
+import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.client.SimTransactions;
 import io.moldau.sim.client.SimWriter;
 import io.moldau.sim.client.SimWriter.Acks;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -72,6 +76,38 @@ class StaleNodeStoriesTest {
         restartInTurn(writer);
 
         assertNothingIsSetAside();
+    }
+
+    @Test
+    void aBrokerReportsLostWritesUntilTheControllerKnowsItsTopics() {
+        SimWriter writer = begin(3);
+        TopicPartition partition = new TopicPartition("orders", 0);
+        world.invariants().suspend();
+        SimNode leader = world.broker(world.store().leader(partition));
+        SimNode other = world.broker(leader.id() % 3 + 1);
+        other.disk().flush();
+        world.brokers().forEach(SimNode::crash);
+        world.storeMistakes().dropTopicId("orders");
+        int controller = ControllerNode.decode(world.zooKeeper()
+                        .tree()
+                        .read(StorePaths.CONTROLLER, null)
+                        .orElseThrow()
+                        .data())
+                .brokerId();
+        world.zooKeeper().expire(world.broker(controller).host());
+        world.zooKeeper().expire(leader.host());
+        leader.ensureRunning();
+        world.runUntil(() -> leader.broker() != null, 60_000, "a controller that waits for the id");
+        world.runFor(400);
+        assertThat(world.store().topicId("orders")).isNull();
+
+        leader.restart();
+        world.runFor(15_000);
+
+        assertThat(world.store().leader(partition)).isNegative();
+        world.brokers().forEach(SimNode::ensureRunning);
+        writeMore(writer);
+        world.records().requireOnDisk();
     }
 
     /** Markers carry the leader epoch of the coordinator's partition, and a log refuses those of a lower one. */

@@ -58,7 +58,7 @@ public final class IsrChange {
         IsrChange change = new IsrChange(image);
         List<IsrChangeResult> answers = new ArrayList<>(requests.size());
         requests.forEach(request -> answers.add(
-                leftOut.contains(request.topicName())
+                change.mayConcern(request, leftOut)
                         ? rejected(ErrorCode.UNKNOWN_SERVER_ERROR)
                         : change.decide(request)));
         change.changed.forEach((topic, partitions) -> change.builder.change(new IsrSet(topic, partitions)));
@@ -88,6 +88,13 @@ public final class IsrChange {
             }
         }
         return builder.answer(true);
+    }
+
+    /** Any unknown id may be one that a node has lost. */
+    private boolean mayConcern(IsrChangeRequest request, Set<String> leftOut) {
+        return request.isByName()
+                ? leftOut.contains(request.topicName())
+                : !leftOut.isEmpty() && image.topic(request.topicId()) == null;
     }
 
     private IsrChangeResult decide(IsrChangeRequest request) {

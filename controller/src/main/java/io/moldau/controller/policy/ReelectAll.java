@@ -29,13 +29,22 @@ final class ReelectAll {
 
     /** Like {@link #reelect}, where this controller sees these registrations for the first time. */
     static void admit(Decision.Builder builder, ClusterImage image, Collection<BrokerRegistration> appeared) {
+        admit(builder, image, appeared, topic -> true);
+    }
+
+    /** The same where the registrations are new only for some topics. */
+    static void admit(
+            Decision.Builder builder,
+            ClusterImage image,
+            Collection<BrokerRegistration> appeared,
+            Predicate<String> ofTopic) {
         Set<Integer> killed = appeared.stream()
                 .filter(BrokerRegistration::wasKilled)
                 .map(BrokerRegistration::id)
                 .collect(Collectors.toSet());
         change(builder, image, (topic, partition) -> {
             Optional<LeaderAndIsr> elected = reelect(image, topic, partition);
-            return killed.isEmpty()
+            return killed.isEmpty() || !ofTopic.test(topic)
                     ? elected
                     : LeaderElection.afterKills(partition, elected, killed::contains, image.controllerEpoch());
         });

@@ -61,7 +61,7 @@ public final class TopicAdoption {
                     next = ReelectAll.removeFromIsrs(builder, next, broker.id(), used::contains, new ArrayList<>());
                 }
             }
-            ReelectAll.reelect(builder, next);
+            ReelectAll.admit(builder, next, image.brokers().values(), used::contains);
         }
         return builder.answer(!used.isEmpty());
     }

@@ -191,17 +191,22 @@ class RewrittenTopicTest extends ControllerScene {
         rewrite(WITHOUT_ID);
         Node next = controller(1, Map.of(3, id));
         assertThat(proposeByName(next, "t")).isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
+        assertThat(propose(next, "", id)).isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
         assertThat(proposeByName(next, "other")).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
         new Node(3).start();
         assertThat(proposeByName(next, "t")).isEqualTo(ErrorCode.FENCED_LEADER_EPOCH);
     }
 
     private ErrorCode proposeByName(Node at, String topic) {
+        return propose(at, topic, Uuid.ZERO);
+    }
+
+    private ErrorCode propose(Node at, String topic, Uuid topicId) {
         List<IsrChangeResult> answers = new ArrayList<>();
         at.controller.changeIsr(
                 1,
                 tree.czxid("/brokers/ids/1"),
-                List.of(new IsrChangeRequest(topic, Uuid.ZERO, 0, 0, 0, List.of(2), Map.of(), 0)),
+                List.of(new IsrChangeRequest(topic, topicId, 0, 0, 0, List.of(2), Map.of(), 0)),
                 answer -> answers.addAll(
                         Objects.requireNonNull(answer.orElseThrow().value())));
         scheduler.runReady();
