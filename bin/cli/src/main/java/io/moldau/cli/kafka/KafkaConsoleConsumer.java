@@ -13,7 +13,6 @@ import io.moldau.cli.records.PartitionConsumeLoop;
 import io.moldau.report.records.RecordReader;
 import io.moldau.report.records.RecordReader.Incoming;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -23,6 +22,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code kafka-console-consumer}. */
@@ -59,13 +59,6 @@ public final class KafkaConsoleConsumer implements Callable<Integer> {
     @ArgGroup(multiplicity = "1")
     private Topics topics = new Topics();
 
-    @Option(
-            names = "--bootstrap-server",
-            required = true,
-            paramLabel = "<host:port>",
-            description = "Bootstrap servers, separated by commas")
-    private String bootstrap = "";
-
     @Option(names = "--from-beginning", description = "Start with the oldest record, not with the next one")
     private boolean fromBeginning;
 
@@ -94,29 +87,13 @@ public final class KafkaConsoleConsumer implements Callable<Integer> {
     private @Nullable String isolation;
 
     @Option(
-            names = {"--property", "--formatter-property"},
-            paramLabel = "<key=value>",
-            description = "print.timestamp, print.partition, print.offset, print.headers, print.key, print.value,"
-                    + " key.separator, line.separator, headers.separator or null.literal; may be repeated")
-    private Map<String, String> format = new LinkedHashMap<>();
-
-    @Option(
-            names = "--formatter",
-            paramLabel = "<class>",
-            description = "DefaultMessageFormatter or NoOpMessageFormatter, with or without its package")
-    private String formatter = "DefaultMessageFormatter";
-
-    @Option(
-            names = {"--consumer-property", "--command-property"},
-            paramLabel = "<key=value>",
-            description = "A consumer property; may be repeated")
-    private Map<String, String> properties = new LinkedHashMap<>();
-
-    @Option(
             names = {"--consumer.config", "--command-config"},
             paramLabel = "<file>",
             description = "A file of consumer properties")
     private @Nullable String file;
+
+    @Mixin
+    private ConsoleConsumerOptions options = new ConsoleConsumerOptions();
 
     private final Console console;
     private final AdminFactory admins;
@@ -137,12 +114,9 @@ public final class KafkaConsoleConsumer implements Callable<Integer> {
         if (partition != null && !group.equals(NO_GROUP)) {
             throw new Failure("a group assigns partitions to its members: choose either --group or --partition");
         }
-        ObjIntConsumer<Incoming> formatted = MessageFormat.of(formatter, format, console);
+        ObjIntConsumer<Incoming> formatted = options.printer(console);
         Consumer<Incoming> printer = record -> formatted.accept(record, 0);
-        Map<String, String> all = KafkaCommand.read(file, console);
-        all.putAll(properties);
-        all.put("bootstrap.servers", bootstrap);
-        all.putIfAbsent("client.id", "console-consumer");
+        Map<String, String> all = options.properties(file, "console-consumer", console);
         all.putIfAbsent("auto.offset.reset", fromBeginning ? "earliest" : "latest");
         if (isolation != null) {
             all.put("isolation.level", isolation);

@@ -9,7 +9,6 @@ import io.moldau.cli.records.ShareConsumerReader;
 import io.moldau.consumer.AcknowledgeType;
 import io.moldau.report.records.RecordReader.Incoming;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -18,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code kafka-console-share-consumer}. */
@@ -28,13 +28,6 @@ public final class KafkaConsoleShareConsumer implements Callable<Integer> {
 
     @Option(names = "--topic", required = true, paramLabel = "<topic>", description = "The topic")
     private String topic = "";
-
-    @Option(
-            names = "--bootstrap-server",
-            required = true,
-            paramLabel = "<host:port>",
-            description = "Bootstrap servers, separated by commas")
-    private String bootstrap = "";
 
     @Option(names = "--group", paramLabel = "<group>", description = "The share group (default: " + NAME + ")")
     private @Nullable String group;
@@ -56,28 +49,13 @@ public final class KafkaConsoleShareConsumer implements Callable<Integer> {
     private boolean rejectOnError;
 
     @Option(
-            names = {"--formatter-property", "--property"},
-            paramLabel = "<key=value>",
-            description = "print.delivery, or a property of kafka-console-consumer.sh; may be repeated")
-    private Map<String, String> format = new LinkedHashMap<>();
-
-    @Option(
-            names = "--formatter",
-            paramLabel = "<class>",
-            description = "DefaultMessageFormatter or NoOpMessageFormatter, with or without its package")
-    private String formatter = "DefaultMessageFormatter";
-
-    @Option(
-            names = {"--command-property", "--consumer-property"},
-            paramLabel = "<key=value>",
-            description = "A consumer property; may be repeated")
-    private Map<String, String> properties = new LinkedHashMap<>();
-
-    @Option(
             names = {"--command-config", "--consumer-config"},
             paramLabel = "<file>",
             description = "A file of consumer properties")
     private @Nullable String file;
+
+    @Mixin
+    private ConsoleConsumerOptions options = new ConsoleConsumerOptions();
 
     private final Console console;
     private final BiFunction<Map<String, String>, AcknowledgeType, GroupReader> readers;
@@ -99,7 +77,7 @@ public final class KafkaConsoleShareConsumer implements Callable<Integer> {
         if (reject && release) {
             throw new Failure("choose either --reject or --release");
         }
-        ObjIntConsumer<Incoming> formatted = MessageFormat.of(formatter, format, console);
+        ObjIntConsumer<Incoming> formatted = options.printer(console);
         long limit = max < 0 ? Long.MAX_VALUE : max;
         GroupReader reader = readers.apply(
                 consumerProperties(limit),
@@ -113,14 +91,11 @@ public final class KafkaConsoleShareConsumer implements Callable<Integer> {
     }
 
     private Map<String, String> consumerProperties(long limit) {
-        Map<String, String> all = KafkaCommand.read(file, console);
-        all.putAll(properties);
+        Map<String, String> all = options.properties(file, NAME, console);
         String other = all.putIfAbsent("group.id", group == null ? NAME : group);
         if (group != null && other != null && !other.equals(group)) {
             throw new Failure("--group " + group + " contradicts the property group.id=" + other);
         }
-        all.put("bootstrap.servers", bootstrap);
-        all.putIfAbsent("client.id", NAME);
         ShareConsumerReader.configure(all, limit);
         return all;
     }

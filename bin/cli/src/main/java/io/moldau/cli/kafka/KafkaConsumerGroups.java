@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 
 /** {@code kafka-consumer-groups}. */
 @Command(description = "Lists, describes, resets and deletes consumer groups, with the options of Kafka's tool.")
-public final class KafkaConsumerGroups extends KafkaCommand {
+public final class KafkaConsumerGroups extends KafkaGroupCommand {
 
     private static final Pattern TYPES =
             Pattern.compile("(?i)|\\s*(classic|consumer)(\\s*,\\s*(classic|consumer))*\\s*");
@@ -57,33 +57,6 @@ public final class KafkaConsumerGroups extends KafkaCommand {
     @ArgGroup(multiplicity = "1")
     private Action action = new Action();
 
-    @Option(names = "--group", paramLabel = "<group>", description = "The group; may be repeated")
-    private List<String> groups = new ArrayList<>();
-
-    @Option(names = "--all-groups", description = "Every group")
-    private boolean allGroups;
-
-    @SuppressWarnings("UnusedVariable") // the default
-    @Option(names = "--offsets", description = "With --describe: the lag in each partition, as without it")
-    private boolean offsets;
-
-    @Option(names = "--members", description = "With --describe: the members")
-    private boolean members;
-
-    @Option(
-            names = "--verbose",
-            description =
-                    "With --describe: the partitions of members, and the epochs and targets of a group of the type consumer")
-    private boolean verbose;
-
-    @Option(
-            names = "--state",
-            arity = "0..1",
-            fallbackValue = "",
-            paramLabel = "<states>",
-            description = "With --describe: the state. With --list: the states, or only groups in one of these")
-    private @Nullable String state;
-
     @Option(
             names = "--type",
             arity = "0..1",
@@ -92,22 +65,12 @@ public final class KafkaConsumerGroups extends KafkaCommand {
             description = "With --list: the types, or only groups of one of these: classic, consumer")
     private @Nullable String type;
 
-    @Option(names = "--timeout", paramLabel = "<ms>", description = "How long to wait for a response")
-    private @Nullable String timeoutMs;
-
     @Mixin
     private OffsetOptions offsetOptions = new OffsetOptions(false);
 
     /** A command that writes to {@code console}. */
     public KafkaConsumerGroups(Console console, AdminFactory admins) {
         super(console, admins);
-    }
-
-    @Override
-    void addTo(Map<String, String> properties, Console console) {
-        if (timeoutMs != null) {
-            properties.put("request.timeout.ms", timeoutMs);
-        }
     }
 
     @Override
@@ -122,15 +85,10 @@ public final class KafkaConsumerGroups extends KafkaCommand {
             found.checkComplete();
             return 0;
         }
-        if (allGroups == !groups.isEmpty()) {
-            throw new Failure("choose either --group or --all-groups");
-        }
-        List<String> chosen = allGroups
-                ? Futures.await(admin.groups().list()).all().stream()
-                        .filter(group -> !group.isShare())
-                        .map(GroupListing::group)
-                        .toList()
-                : groups;
+        List<String> chosen = chosen(() -> Futures.await(admin.groups().list()).all().stream()
+                .filter(group -> !group.isShare())
+                .map(GroupListing::group)
+                .toList());
         if (action.delete) {
             offsetOptions.checkForDeletion();
             return GroupDeletion.run(admin, "consumer", chosen, Map.of(), console.out()) ? 0 : 1;
@@ -196,14 +154,6 @@ public final class KafkaConsumerGroups extends KafkaCommand {
             columns.row(row.toArray());
         }
         columns.print(out);
-    }
-
-    /** Whether a comma-separated list contains the value, ignoring case; a null or empty list matches everything. */
-    static boolean isIn(@Nullable String list, String value) {
-        return list == null
-                || list.isEmpty()
-                || Arrays.stream(list.split(",", -1))
-                        .anyMatch(each -> each.strip().equalsIgnoreCase(value));
     }
 
     /** Returns whether the group exists. */

@@ -12,12 +12,10 @@ import io.moldau.cli.common.Failure;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.Untrusted;
 import java.io.PrintStream;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,7 +23,7 @@ import picocli.CommandLine.Option;
 
 /** {@code kafka-share-groups}. */
 @Command(description = "Lists, describes, resets and deletes share groups, with the options of Kafka's tool.")
-public final class KafkaShareGroups extends KafkaCommand {
+public final class KafkaShareGroups extends KafkaGroupCommand {
 
     private static final Pattern STATES =
             Pattern.compile("(?i)|\\s*(empty|stable|dead)(\\s*,\\s*(empty|stable|dead))*\\s*");
@@ -52,33 +50,6 @@ public final class KafkaShareGroups extends KafkaCommand {
     @ArgGroup(multiplicity = "1")
     private Action action = new Action();
 
-    @Option(names = "--group", paramLabel = "<group>", description = "The group; may be repeated")
-    private List<String> groups = new ArrayList<>();
-
-    @Option(names = "--all-groups", description = "Every share group")
-    private boolean allGroups;
-
-    @SuppressWarnings("UnusedVariable") // the default
-    @Option(names = "--offsets", description = "With --describe: the start offsets and the lag, as without it")
-    private boolean offsets;
-
-    @Option(names = "--members", description = "With --describe: the members")
-    private boolean members;
-
-    @Option(names = "--verbose", description = "With --describe: the epochs too")
-    private boolean verbose;
-
-    @Option(
-            names = "--state",
-            arity = "0..1",
-            fallbackValue = "",
-            paramLabel = "<states>",
-            description = "With --describe: the state. With --list: the states, or only groups in one of these")
-    private @Nullable String state;
-
-    @Option(names = "--timeout", paramLabel = "<ms>", description = "How long to wait for a response")
-    private @Nullable String timeoutMs;
-
     @Mixin
     private OffsetOptions offsetOptions = new OffsetOptions(true);
 
@@ -88,21 +59,12 @@ public final class KafkaShareGroups extends KafkaCommand {
     }
 
     @Override
-    void addTo(Map<String, String> properties, Console console) {
-        if (timeoutMs != null) {
-            properties.put("request.timeout.ms", timeoutMs);
-        }
-    }
-
-    @Override
     int run(Admin admin, Console console) {
         if (action.list) {
             list(admin, console.out());
             return 0;
-        } else if (allGroups == !groups.isEmpty()) {
-            throw new Failure("choose either --group or --all-groups");
         }
-        List<String> chosen = allGroups ? names(admin) : groups;
+        List<String> chosen = chosen(() -> names(admin));
         boolean isDone = true;
         if (action.describe) {
             for (String group : chosen) {
@@ -133,7 +95,7 @@ public final class KafkaShareGroups extends KafkaCommand {
         }
         PartialResult<List<GroupListing>> all = Futures.await(admin.groups().list());
         List<GroupListing> wanted = all.found().stream()
-                .filter(group -> group.isShare() && KafkaConsumerGroups.isIn(state, group.state()))
+                .filter(group -> group.isShare() && isIn(state, group.state()))
                 .toList();
         if (state == null) {
             wanted.forEach(group -> out.println(Untrusted.visible(group.group())));
