@@ -1,14 +1,12 @@
 package io.moldau.broker.tier.bucket;
 
-import io.moldau.broker.log.disk.DiskFile;
+import io.moldau.broker.log.disk.VirtualFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /** Takes one download, which arrives in order, and keeps only its CRC-32C. One thread at a time. */
-final class ChecksumSink implements DiskFile {
+final class ChecksumSink implements VirtualFile {
 
     private final CRC32C crc = new CRC32C();
     private long size;
@@ -32,24 +30,6 @@ final class ChecksumSink implements DiskFile {
     @Override
     public long size() {
         return size;
-    }
-
-    @Override
-    public int read(ByteBuffer into, long position) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void truncate(long sizeBytes) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void force() {}
-
-    @Override
-    public @Nullable FileChannel channel() {
-        return null;
     }
 
     @Override

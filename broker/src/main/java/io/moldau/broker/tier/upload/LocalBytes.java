@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.DiskFile;
+import io.moldau.broker.log.disk.VirtualFile;
 import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentExtent;
@@ -13,18 +14,16 @@ import io.moldau.broker.tier.bucket.RemoteSegment;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The batches of a log between two offsets as one file to read, whatever segments have them: each replica rolls at its
  * own offsets. Any thread reads; all else is on the partition's loop.
  */
-final class LocalBytes implements DiskFile {
+final class LocalBytes implements VirtualFile {
 
     private record Part(String path, long position, long bytes) {}
 
@@ -102,24 +101,6 @@ final class LocalBytes implements DiskFile {
             skip = Math.max(0, skip - part.bytes());
         }
         return into.position() - before;
-    }
-
-    @Override
-    public void write(ByteBuffer from, long position) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void truncate(long sizeBytes) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void force() {}
-
-    @Override
-    public @Nullable FileChannel channel() {
-        return null;
     }
 
     @Override
