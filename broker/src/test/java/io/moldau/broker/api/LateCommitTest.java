@@ -2,7 +2,6 @@ package io.moldau.broker.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.network.RawClient;
@@ -10,7 +9,6 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.network.TestBroker;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ApiMessage;
-import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +32,6 @@ class LateCommitTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theQueuedCommitsOfAClientThatHasLeftAreDropped(boolean produces) throws Exception {
-        assumeTrue(Epoll.isAvailable(), "only epoll reports an end behind unread requests");
         List<Keeper> handlers = Stream.of(ApiKey.PRODUCE, ApiKey.OFFSET_COMMIT)
                 .map(api -> new Keeper(api, begun))
                 .toList();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A frame that arrives in one read is a slice of the read buffer. Other frames are collected in a buffer of their
  * own, which grows with the received bytes, at most fourfold at a time, and not by the size prefix. The budget includes
  * the bytes of unfinished frames and of frames in use; input that waits at a frame boundary is limited to one read of
- * the socket.
+ * the socket, and without epoll to {@value #MAX_READS_AHEAD}.
  *
  * <p>A connection without a budget receives responses that it has asked for, and believes a prefix of up to 16 MiB.
  */
@@ -30,6 +30,9 @@ final class FrameDecoder {
     /** With less room, an ordinary read is better: it brings the next frames as well. */
     private static final int MIN_LENT_BYTES = 64 * 1024;
 
+    private static final int MAX_READS_AHEAD = 4;
+    private static final int MAX_BYTES_AHEAD = 64 * 1024;
+
     private int maxFrameBytes;
     private FrameBudget budget;
     private final ByteBufAllocator allocator;
@@ -37,8 +40,7 @@ final class FrameDecoder {
     private final Consumer<ByteBuf> frames;
 
     /**
-     * Bytes from the socket that are not decoded yet. More than one buffer only if a read was in progress when reading
-     * stopped.
+     * Bytes from the socket that are not decoded yet. More than one buffer only while reading is off.
      */
     private final ArrayDeque<ByteBuf> input = new ArrayDeque<>();
 
@@ -101,6 +103,15 @@ final class FrameDecoder {
     /** The size of the frame that has started last; 0 before the first. */
     int latestFrameBytes() {
         return latestFrameBytes;
+    }
+
+    /** Whether so little input waits that the socket may be read once more. Even a small read holds a whole buffer. */
+    boolean mayReadAhead() {
+        int bytes = 0;
+        for (ByteBuf buffer : input) {
+            bytes += buffer.readableBytes();
+        }
+        return input.size() < MAX_READS_AHEAD && bytes < MAX_BYTES_AHEAD;
     }
 
     /** Whether a frame has arrived in part. */

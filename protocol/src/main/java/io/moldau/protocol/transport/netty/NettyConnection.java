@@ -17,6 +17,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.ReferenceCounted;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -264,7 +265,12 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
 
     /** Whether to read from the socket now. */
     boolean wantsBytes() {
-        return decoder.isReceiving() || (reading && !waitingForBudget);
+        return decoder.isReceiving() || (!waitingForBudget && (reading || looksForEnd()));
+    }
+
+    /** Epoll reports the end of a client while reading is off. NIO finds it only behind the requests that wait. */
+    private boolean looksForEnd() {
+        return channel instanceof NioSocketChannel && channel.parent() != null && !peerClosed && decoder.mayReadAhead();
     }
 
     final boolean isEnded() {
