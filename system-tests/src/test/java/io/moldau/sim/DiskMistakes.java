@@ -39,6 +39,13 @@ public final class DiskMistakes {
     public void restore(int broker, int disk, SimDisk.Copy copy) {
         SimDisk changed = world.broker(broker).disk(disk);
         change(broker, changed, copy.path(), "is replaced by a copy", () -> changed.restore(copy));
+        world.store().inSync().keySet().stream()
+                .filter(partition -> hasRecordsOf(partition, copy.path()))
+                .forEach(partition -> world.invariants().onRestored(broker, partition));
+    }
+
+    private static boolean hasRecordsOf(TopicPartition partition, String path) {
+        return path.equals(partition.toString()) || (path.startsWith(partition + "/") && path.endsWith(".log"));
     }
 
     /** Leaves one of several log directories out of {@code log.dirs}, from the broker's next start on. */
@@ -66,11 +73,7 @@ public final class DiskMistakes {
 
     private void excuse(int broker, SimDisk disk, String path) {
         for (TopicPartition partition : world.store().inSync().keySet()) {
-            String directory = partition.toString();
-            boolean holdsRecords = path.isEmpty()
-                    || path.equals(directory)
-                    || (path.startsWith(directory + "/") && path.endsWith(".log"));
-            if (holdsRecords && disk.exists(directory)) {
+            if ((path.isEmpty() || hasRecordsOf(partition, path)) && disk.exists(partition.toString())) {
                 if (!world.lostWrites().hasComplete(partition, broker)) {
                     world.invariants().suspend(partition);
                 }

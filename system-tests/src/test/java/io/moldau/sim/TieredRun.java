@@ -88,6 +88,9 @@ final class TieredRun {
     /** The last checks, after the writers have ended. */
     void awaitEnd() {
         if (world.store().settings(Simulation.TOPIC).containsKey(TopicConfig.UNCONFIRMED)) {
+            // Where neither a broker nor the bucket has kept the limit, the command would announce a deletion.
+            world.operator().configure(Simulation.TOPIC, "retention.ms", "-1");
+            world.runUntil(world.operator()::isDone, LIMIT_MS, world.operator());
             new SimCommands(world).confirm(); // uploads wait for that
             // The command says so when it brings back a pause that the bucket has saved.
             world.operator().configure(Simulation.TOPIC, TopicTiering.COPY_DISABLE, null);

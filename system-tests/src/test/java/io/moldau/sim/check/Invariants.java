@@ -104,6 +104,16 @@ public final class Invariants {
         mayBeDamaged.add(partition);
     }
 
+    /**
+     * A fault has put other segments under a replica's stored high watermark, perhaps with batches that were never
+     * committed. Its whole log is compared again when it leads or joins the ISR.
+     */
+    public void onRestored(int broker, TopicPartition partition) {
+        if (!isSuspended(partition)) {
+            rules(partition).onRestored(broker);
+        }
+    }
+
     /** Leaves the store unread while another one is in its place; all rules go on from what it last had. */
     public void ignoreStore(boolean ignored) {
         storeIgnored = ignored;

@@ -5,9 +5,11 @@ import io.moldau.broker.partition.Role;
 import io.moldau.controller.cluster.LeaderAndIsr;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -30,6 +32,7 @@ final class PartitionRules {
     private final CommittedKeys committedKeys = new CommittedKeys();
     private final Map<Integer, Integer> leaders = new HashMap<>();
     private final Map<Integer, Replica> replicas = new TreeMap<>();
+    private final Set<Integer> restored = new HashSet<>();
     private @Nullable LeaderAndIsr stored;
     private int newestEpoch = -1;
     private long highestStart;
@@ -101,7 +104,14 @@ final class PartitionRules {
         }
         requireMaximalIsr();
         reviewCandidates();
-        replica.verify(Math.min(state.highWatermark(), committed.end()));
+        if (!restored.contains(broker)) {
+            replica.verify(Math.min(state.highWatermark(), committed.end()));
+        }
+    }
+
+    /** See {@link Invariants#onRestored}. */
+    void onRestored(int broker) {
+        restored.add(broker);
     }
 
     /** A broker process has ended; its log stays on disk. */
@@ -291,6 +301,7 @@ final class PartitionRules {
         }
 
         void requireCommitted() {
+            restored.remove(broker);
             if (endOffset < committed.end()) {
                 throw Rule.COMMITTED_STAYS.broken(
                         partition, this + " ends at " + endOffset + " of " + committed.end() + ", " + stored);
