@@ -22,6 +22,7 @@ import io.moldau.sim.runtime.SimClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -203,7 +204,7 @@ final class Operations {
     }
 
     void removeSegment(boolean first) {
-        if (!first) {
+        if (!first && !wouldNoticeLostEnd(one())) {
             rewound.add(one());
         }
         change(Whom.ONE, node -> {
@@ -211,6 +212,19 @@ final class Operations {
             String stem = ID + "/" + SegmentFiles.name(bases.get(first ? 0 : bases.size() - 1), ".");
             node.disk().paths().stream().filter(path -> path.startsWith(stem)).forEach(node.disk()::remove);
         });
+    }
+
+    /** Whether the broker leads again at once, with a stored high watermark within its last segment. */
+    private boolean wouldNoticeLostEnd(SimNode node) {
+        String entry = ID.topic() + " " + ID.partition() + " ";
+        long lastBase = Collections.max(segments(node));
+        return cluster.followers().isEmpty()
+                && cluster.leader().isPresent()
+                && node.disk().exists(OffsetCheckpoint.HIGH_WATERMARKS)
+                && new String(node.disk().bytes(OffsetCheckpoint.HIGH_WATERMARKS), UTF_8)
+                        .lines()
+                        .anyMatch(line ->
+                                line.startsWith(entry) && Long.parseLong(line.substring(entry.length())) > lastBase);
     }
 
     void restoreDisk(Whom whom) {
@@ -396,7 +410,9 @@ final class Operations {
     void electUncleanly() {
         cluster.start(candidate().stream().toList());
         commands.ask(admin -> admin.partitions().elect(List.of(ID), true));
-        writeOff(); // the command says which records it gives up
+        if (world.store().leader(ID) >= 0) {
+            writeOff(); // the command says which records it gives up
+        }
     }
 
     boolean canReassign() {

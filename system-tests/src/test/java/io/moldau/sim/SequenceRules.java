@@ -3,6 +3,7 @@ package io.moldau.sim;
 import static io.moldau.sim.SmallCluster.ID;
 
 import io.moldau.admin.StoredLog;
+import io.moldau.broker.partition.LostLogs;
 import io.moldau.broker.tier.bucket.Bucket;
 import io.moldau.chaos.history.Value;
 import io.moldau.protocol.api.ErrorCode;
@@ -91,9 +92,13 @@ final class SequenceRules {
         requireListed(setAside);
         if (asksHealth || (setAside.isEmpty() && !isAlarmed())) {
             requireReported(hidden.stream()
-                    .filter(record -> !operations.isWrittenOff(record) || isInHole(record))
+                    .filter(record -> !operations.isWrittenOff(record) || isInHole(record) || isLossNoted())
                     .toList());
         }
+    }
+
+    private boolean isLossNoted() {
+        return cluster.running().stream().anyMatch(node -> node.disk().exists(LostLogs.FILE));
     }
 
     /** Whether the leader's log spans the offset and has no record there: that shows the loss, whatever else is gone. */
