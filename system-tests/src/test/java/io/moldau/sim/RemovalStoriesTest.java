@@ -188,6 +188,28 @@ class RemovalStoriesTest {
         assertKeptAtReturn(2, "-stray/");
     }
 
+    @Test
+    void anIndexShowsAKilledLeaderThatItsLastSegmentIsGone() {
+        start("plain");
+        write(40);
+        while (!world.broker(1).disk().exists(lastSegment(1).replace(".log", ".index"))) {
+            write(1);
+        }
+        world.brokers().forEach(SimNode::kill);
+        world.broker(1).disk().remove(lastSegment(1));
+        world.broker(1).ensureRunning();
+        world.runFor(15_000);
+        assertThat(world.store().leader(ORDERS)).isNegative();
+        world.broker(2).ensureRunning();
+        until(() -> world.store().inSync(ORDERS).size() == 2, "both replicas");
+        assertGoneFrom(3);
+    }
+
+    private String lastSegment(int broker) {
+        List<String> all = segments(broker, LOG);
+        return all.get(all.size() - 1);
+    }
+
     /** Too few records for their sequences to show an acknowledgement. */
     @ParameterizedTest
     @CsvSource({"1, false", "1, true", "2, false"})

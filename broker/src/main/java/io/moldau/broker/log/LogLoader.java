@@ -170,7 +170,8 @@ public final class LogLoader {
         long orderedStart = found.tier().orderedStart();
         long localStart = startOffset(context, config, segments, files.isEmpty());
         long startOffset = found.tier().startOffset(localStart);
-        if (segments.active().endOffset() < knownEnd(context, lastRun)) {
+        if (segments.active().endOffset() < knownEnd(context, lastRun)
+                || (!clean && stale != null && stale.lacksLastSegment())) {
             markLostWrites(context);
         }
         long endOffset = segments.active().endOffset();

@@ -68,9 +68,14 @@ final class LeaderElection {
      * member may do: so such a leader is alone in the ISR, and another leader keeps only one such follower.
      *
      * @param elected the result of {@link #reelect}
+     * @param survived the brokers that can lead and have run all along: they are preferred
      */
     static Optional<LeaderAndIsr> afterKills(
-            PartitionImage partition, Optional<LeaderAndIsr> elected, IntPredicate killed, int controllerEpoch) {
+            PartitionImage partition,
+            Optional<LeaderAndIsr> elected,
+            IntPredicate killed,
+            IntPredicate survived,
+            int controllerEpoch) {
         LeaderAndIsr now = partition.leadership();
         if (now == null
                 || (elected.isEmpty()
@@ -83,10 +88,12 @@ final class LeaderElection {
         if (back.isEmpty()) {
             return elected;
         }
-        List<Integer> isr = back.contains(next.leader())
-                ? List.of(next.leader())
+        int leader =
+                back.contains(next.leader()) ? firstOf(next.isr(), survived).orElse(next.leader()) : next.leader();
+        List<Integer> isr = back.contains(leader)
+                ? List.of(leader)
                 : BrokerLists.filter(next.isr(), id -> !killed.test(id) || id == back.get(0));
-        return Optional.of(now.next(next.leader(), isr, controllerEpoch).asRestart());
+        return Optional.of(now.next(leader, isr, controllerEpoch).asRestart());
     }
 
     /**

@@ -42,11 +42,18 @@ final class ReelectAll {
                 .filter(BrokerRegistration::wasKilled)
                 .map(BrokerRegistration::id)
                 .collect(Collectors.toSet());
+        // If the controller has restarted too, the other registrations may be those of dead processes.
+        boolean hasSurvivors = image.isLive(image.controllerId()) && !killed.contains(image.controllerId());
         change(builder, image, (topic, partition) -> {
             Optional<LeaderAndIsr> elected = reelect(image, topic, partition);
             return killed.isEmpty() || !ofTopic.test(topic)
                     ? elected
-                    : LeaderElection.afterKills(partition, elected, killed::contains, image.controllerEpoch());
+                    : LeaderElection.afterKills(
+                            partition,
+                            elected,
+                            killed::contains,
+                            image.canLead(topic, partition.partition()).and(id -> hasSurvivors && !killed.contains(id)),
+                            image.controllerEpoch());
         });
     }
 

@@ -35,6 +35,7 @@ public final class StaleFiles {
 
     private long firstIndexed = Long.MAX_VALUE;
     private boolean wasDeleting;
+    private boolean lacksLastSegment;
 
     public StaleFiles(Disk disk, String directory, BatchCursor cursor) {
         this.disk = disk;
@@ -90,6 +91,11 @@ public final class StaleFiles {
     /** Whether the last run was itself removing trusted offsets below the first segment when it ended. */
     public boolean wasDeleting() {
         return wasDeleting;
+    }
+
+    /** Whether {@link #clear} found an index beyond the last segment, whose records the last run was not deleting. */
+    public boolean lacksLastSegment() {
+        return lacksLastSegment;
     }
 
     private void examineHead(long trustedStart) throws IOException {
@@ -183,12 +189,15 @@ public final class StaleFiles {
 
     /** Deletes indexes without a segment. */
     private void deleteOrphans() throws IOException {
-        Set<Long> logs = logs();
+        NavigableSet<Long> logs = logs();
         for (String name : List.copyOf(names)) {
             for (String suffix : SegmentFiles.SEGMENT_SUFFIXES) {
                 OptionalLong base = SegmentFiles.offsetOf(name, suffix);
                 if (base.isPresent() && !logs.contains(base.getAsLong())) {
                     LOG.warn("Deleting {}/{}: its segment is gone", directory, name);
+                    lacksLastSegment |= logs.higher(base.getAsLong()) == null
+                            && !names.contains(
+                                    SegmentFiles.name(base.getAsLong(), SegmentFiles.LOG + SegmentFiles.DELETED));
                     delete(name);
                 }
             }
