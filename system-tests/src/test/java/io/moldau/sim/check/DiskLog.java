@@ -2,6 +2,7 @@ package io.moldau.sim.check;
 
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.segment.LogSlice;
+import io.moldau.config.TopicTiering;
 import io.moldau.protocol.record.LogRecord;
 import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.record.RecordBatches;
@@ -31,6 +32,11 @@ final class DiskLog implements ReplicaLog {
         List<BatchMark> marks = new ArrayList<>();
         forEach(fromOffset, endOffset, batch -> marks.add(BatchMark.of(batch)));
         return marks;
+    }
+
+    @Override
+    public boolean awaitsStart() {
+        return !log.head().isSettled() && TopicTiering.of(log.config()).enabled();
     }
 
     @Override

@@ -89,7 +89,9 @@ final class PartitionRules {
         Replica replica = replicas.computeIfAbsent(broker, Replica::new);
         ReplicaState before = replica.process == process ? replica.state : null;
         replica.see(process, state, log);
-        highestStart = Math.max(highestStart, state.logStartOffset());
+        if (!log.awaitsStart()) {
+            highestStart = Math.max(highestStart, state.logStartOffset());
+        }
         if (retained == Retained.ALL && highestStart > 0) {
             throw Rule.RETAINED_STAYS.broken(partition, replica + " starts at " + highestStart);
         }
@@ -238,6 +240,11 @@ final class PartitionRules {
      */
     void onEnd() {
         forEachCandidate(Replica::requireKeys);
+        forEachCandidate(replica -> {
+            if (retained == Retained.ALL && replica.isRunning() && replica.log().awaitsStart()) {
+                throw Rule.RETAINED_STAYS.broken(partition, replica + " has not found its oldest records");
+            }
+        });
     }
 
     private void forEachCandidate(Consumer<Replica> action) {

@@ -5,6 +5,11 @@ import java.util.List;
 /** The log of a replica. */
 public interface ReplicaLog {
 
+    /** Whether no order explains the start of a tiered log, and the replica has yet to look for older records in the bucket. */
+    default boolean awaitsStart() {
+        return false;
+    }
+
     /** The batches from the one that holds {@code fromOffset} to the one before {@code endOffset}, in offset order. */
     List<BatchMark> marks(long fromOffset, long endOffset);
 
