@@ -457,7 +457,9 @@ final class Operations {
     }
 
     boolean isContested() {
-        return cluster.hasAlarm(WriterGuard.ALARM);
+        // The advice for an unknown bucket holds only if the former one is lost.
+        return (cluster.hasAlarm(WriterGuard.UNKNOWN_ALARM) && !bucket.isDisplaced())
+                || cluster.hasAlarm(WriterGuard.ALARM);
     }
 
     void ownBucket(boolean rightly) {

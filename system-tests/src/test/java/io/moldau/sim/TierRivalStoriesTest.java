@@ -196,6 +196,12 @@ class TierRivalStoriesTest {
 
         world.runUntil(() -> end() == 0, LIMIT_MS, "an empty partition");
         write(50);
+        assertThat(world.bucket().keys()).isEmpty();
+        assertThat(world.broker(1).alarms().isRaised(WriterGuard.UNKNOWN_ALARM)).isTrue();
+
+        assertThat(SimAdmin.of(world, method -> {}).remote().own(false).join()).isTrue();
+        world.runFor(10_000);
+        assertThat(world.broker(1).alarms().isRaised(WriterGuard.UNKNOWN_ALARM)).isFalse();
         assertThat(manifest().endOffset()).isPositive();
         assertThat(world.broker(1).alarms().isRaised(ALARM)).isFalse();
     }

@@ -110,6 +110,16 @@ public final class LogTier {
      * @return the number of deleted segments, on the loop; 0 if the log was truncated or closed meanwhile
      */
     public CompletableFuture<Integer> deleteLocalBelow(long offset, TopicConfig.Segments limits) {
+        return deleteLocalBelow(offset, limits, () -> CompletableFuture.completedFuture(true));
+    }
+
+    /**
+     * Like {@link #deleteLocalBelow(long, TopicConfig.Segments)}, for a proof that may age while the disk stalls.
+     *
+     * @param stillProven asked once the deletion is noted on the disk; completes on the loop. Unless it confirms, the segments stay
+     */
+    public CompletableFuture<Integer> deleteLocalBelow(
+            long offset, TopicConfig.Segments limits, Supplier<CompletableFuture<Boolean>> stillProven) {
         context.requireWritable();
         SegmentList segments = state.segments();
         // Below the recovery point the next segment and its producer snapshot survive a crash.
@@ -121,7 +131,21 @@ public final class LogTier {
             return CompletableFuture.completedFuture(0);
         }
         long border = segments.get(count).baseOffset();
-        return mark(state.start(), border).thenApply(holds -> holds ? state.deleteLocalBelow(border, limits) : 0);
+        int truncations = state.durability().truncations();
+        return mark(state.start(), border)
+                .thenCompose(holds -> holds ? stillProven.get() : CompletableFuture.completedFuture(false))
+                .exceptionallyCompose(
+                        error -> withdraw().thenCompose(withdrawn -> CompletableFuture.failedFuture(error)))
+                .thenCompose(proven -> {
+                    if (context.isClosed()
+                            || !context.dir().isOnline()
+                            || truncations != state.durability().truncations()) {
+                        return CompletableFuture.completedFuture(0);
+                    }
+                    return proven
+                            ? CompletableFuture.completedFuture(state.deleteLocalBelow(border, limits))
+                            : withdraw().thenApply(withdrawn -> 0);
+                });
     }
 
     /**

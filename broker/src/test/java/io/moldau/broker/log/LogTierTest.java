@@ -58,6 +58,19 @@ class LogTierTest {
     }
 
     @Test
+    void segmentsStayIfTheProofNoLongerHoldsWhenTheDeletionIsNoted() {
+        Log log = filled(fixture);
+
+        var deleted = fixture.onLoop(() -> log.tier()
+                .deleteLocalBelow(25, log.config().segments(), () -> CompletableFuture.completedFuture(false)));
+
+        fixture.scheduler.runReady();
+        assertThat(deleted).isCompletedWithValue(0);
+        assertThat(log.localStartOffset()).isZero();
+        assertThat(log.tier().isMarked()).isFalse();
+    }
+
+    @Test
     void keepsItsStartAndEpochsWithoutItsFirstSegments() {
         Log log = filled(fixture);
         deleteLocalBelow(fixture, log, 25);

@@ -29,6 +29,11 @@ public record BucketUse(MetadataStore store, Loop loop) {
                 store.read(path(topicId, partition), read -> done.accept(read.map(node -> node.isPresent()))));
     }
 
+    /** The ids of the topics that have a node. */
+    public CompletableFuture<List<String>> topicIds() {
+        return call(done -> store.children(PARENT, listed -> done.accept(unlessGone(listed, List.of()))));
+    }
+
     /** Creates the nodes of these partitions, as far as they do not exist. */
     public CompletableFuture<Boolean> note(Uuid topicId, List<Integer> partitions) {
         List<String> paths = new ArrayList<>(List.of(RulesNode.PARENT, PARENT, path(topicId)));

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +61,22 @@ final class CopyProof {
 
     /** Checks the local records below an offset, which is at most the manifest's {@link Lineage#commonEnd}. */
     CompletableFuture<Result> upTo(Manifest manifest, long endOffset) {
+        return check(manifest, endOffset, each -> objection(manifest, each));
+    }
+
+    /** Whether the objects that {@link #upTo} has shown still exist. Does not wait for the disk. */
+    CompletableFuture<Boolean> stillExist(Manifest manifest, long endOffset) {
+        return check(
+                        manifest,
+                        endOffset,
+                        each -> exists(each, false)
+                                .thenApply(
+                                        exists -> exists ? Optional.empty() : Optional.of(each.name() + " is missing")))
+                .thenApply(result -> result.objection() == null);
+    }
+
+    private CompletableFuture<Result> check(
+            Manifest manifest, long endOffset, Function<RemoteSegment, CompletableFuture<Optional<String>>> objection) {
         var wanted = new OffsetRange(log.localStartOffset(), endOffset);
         List<ManifestPage> pages = manifest.pages().stream()
                 .filter(page -> wanted.overlaps(new OffsetRange(page.baseOffset(), page.endOffset())))
@@ -71,7 +88,8 @@ final class CopyProof {
                         if (each.offsets().overlaps(wanted)) {
                             result = result.thenCompose(soFar -> soFar.objection() != null
                                     ? completedFuture(soFar)
-                                    : objection(manifest, each)
+                                    : objection
+                                            .apply(each)
                                             .thenApply(found -> found.map(why -> new Result(each.baseOffset(), why))
                                                     .orElse(soFar)));
                         }

@@ -15,6 +15,7 @@ import io.moldau.protocol.runtime.Clock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Deletes a replica's segments that are beyond the topic's local limits, once the bucket has shown them. */
@@ -211,22 +212,27 @@ final class LocalRetention implements Duty {
         return proof.upTo(manifest, end).thenCompose(shown -> {
             String objection = shown.objection();
             unproven = objection != null;
-            return (holds.getAsBoolean() ? delete(shown.endOffset()) : completedFuture(0))
+            return (holds.getAsBoolean() ? delete(manifest, shown.endOffset(), holds) : completedFuture(0))
                     .thenCompose(deleted -> objection == null
                             ? completedFuture(deleted)
                             : failedFuture(new LostRecordsException(objection + "; the disk keeps its segments")));
         });
     }
 
-    private CompletableFuture<Integer> delete(long endOffset) {
-        return log.tier().deleteLocalBelow(endOffset, log.config().segments()).thenApply(deleted -> {
-            if (deleted > 0) {
-                // The uploads move, so the next ones are near.
-                pauseMs = Math.min(pauseMs, replica.ports().config().get().retryMs());
-                pausedUntilMs = replica.ports().clock().monotonicMs() + pauseMs;
-            }
-            return deleted;
-        });
+    private CompletableFuture<Integer> delete(Manifest manifest, long endOffset, BooleanSupplier holds) {
+        Supplier<CompletableFuture<Boolean>> stillProven =
+                () -> proof.stillExist(manifest, endOffset).thenApply(exist -> exist && holds.getAsBoolean());
+        return log.tier()
+                .deleteLocalBelow(endOffset, log.config().segments(), stillProven)
+                .thenApply(deleted -> {
+                    if (deleted > 0) {
+                        // The uploads move, so the next ones are near.
+                        pauseMs =
+                                Math.min(pauseMs, replica.ports().config().get().retryMs());
+                        pausedUntilMs = replica.ports().clock().monotonicMs() + pauseMs;
+                    }
+                    return deleted;
+                });
     }
 
     @Override

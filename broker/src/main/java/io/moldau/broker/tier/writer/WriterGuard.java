@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WriterGuard implements SoleWriter {
     public static final String ALARM = "bucket-contested";
+    public static final String UNKNOWN_ALARM = "bucket-unknown";
     public static final String MOVED_ALARM = "cluster-moved";
 
     private static final long MIN_PERIOD_MS = 100;
@@ -200,7 +201,7 @@ public final class WriterGuard implements SoleWriter {
         long begunMs = clock.monotonicMs();
         Seizure order = seizures.poll();
         var unused = tokens.look()
-                .thenCompose(look -> order == null ? proceed(look, begunMs) : obey(order, look, begunMs))
+                .thenCompose(look -> order == null ? recognize(look, begunMs) : obey(order, look, begunMs))
                 .whenComplete((wasContested, error) -> {
                     busy = false;
                     timer = loop.schedule(seizures.isEmpty() ? periodMs() : 0, this::round);
@@ -218,12 +219,33 @@ public final class WriterGuard implements SoleWriter {
                 });
     }
 
+    /** Proceeds unless the bucket may be a wrong one. One in which this process has seen the token is the right one. */
+    private CompletableFuture<Boolean> recognize(WriterTokens.Look look, long begunMs) {
+        if (era > 0 || !look.version().equals(ObjectStore.ABSENT)) {
+            return proceed(look, begunMs);
+        }
+        return tokens.recognition().isUnknown().thenCompose(isUnknown -> {
+            if (!isUnknown) {
+                return proceed(look, begunMs);
+            }
+            accept(look, begunMs);
+            String reason = tokens.bucket().store().name() + " has none of the topics that this cluster has uploaded";
+            alarms.raise(
+                    UNKNOWN_ALARM,
+                    Alarm.Level.WARNING,
+                    reason + ". The broker writes nothing there, and keeps its records on its disks",
+                    "Check " + RemoteConfig.URL
+                            + ", and that its volume is mounted. Only if the former bucket is lost or given up, run moldau remote own.");
+            return CompletableFuture.failedFuture(new IOException(reason));
+        });
+    }
+
     /** Completes with whether the order was needed. */
     private CompletableFuture<Boolean> obey(Seizure order, WriterTokens.Look first, long begunMs) {
         if (!first.isContested()) {
             standing.onRead(first.file());
         }
-        boolean isNeeded = first.isContested() || !standing.isKnown();
+        boolean isNeeded = alarms.isRaised(UNKNOWN_ALARM) || first.isContested() || !standing.isKnown();
         standing.onOrder();
         return (first.isContested() ? tokens.seize(order.disksWin()) : completedFuture(first))
                 .thenCompose(look -> proceed(look, begunMs))
@@ -263,6 +285,7 @@ public final class WriterGuard implements SoleWriter {
             inGrace = null;
         }
         if (file != null) {
+            alarms.clear(UNKNOWN_ALARM);
             disksWin = file.disksWin();
             era = file.era();
             takeOvers = file.takeOvers();

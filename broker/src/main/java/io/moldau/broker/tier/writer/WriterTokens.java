@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.moldau.broker.tier.SoleWriter;
 import io.moldau.broker.tier.bucket.Bucket;
 import io.moldau.broker.tier.bucket.BucketJson;
+import io.moldau.broker.tier.bucket.BucketUse;
 import io.moldau.broker.tier.bucket.DamagedObjectException;
 import io.moldau.broker.tier.bucket.ObjectStore;
 import io.moldau.broker.tier.bucket.Site;
@@ -79,6 +80,10 @@ public final class WriterTokens {
         this.broker = broker;
         this.standing = new Standing(site);
         this.random = random;
+    }
+
+    Recognition recognition() {
+        return new Recognition(bucket, new BucketUse(store, bucket.loop()));
     }
 
     Standing standing() {
