@@ -270,6 +270,8 @@ class TierRecoveryStoriesTest {
 
     private void tier() {
         world.createTieredTopic(TOPIC, 1, Map.of());
+        // The disk keeps the last segment, and one round may fill no more than that.
+        upload();
         upload();
     }
 

@@ -58,6 +58,7 @@ class TierRestoreStoriesTest {
     @ValueSource(ints = {1, 3})
     void aLeaderWithoutItsDiskWaitsForTheBucketAndContinuesAtItsEnd(int brokers) {
         upload(brokers, Map.of());
+        world.runFor(2_000); // a single replica also takes in an upload that no manifest lists yet
         loseDisks();
         long end = manifest(world).endOffset();
         world.bucket().inject(BucketFault.DOWN);

@@ -75,7 +75,10 @@ class TierStrayStoriesTest {
         broker.disk().restore(disk);
         world.bucket().inject(BucketFault.FAILING);
         broker.start();
-        write();
+        // In the same leader epoch the bucket wins over a shorter log.
+        do {
+            write();
+        } while (world.endOffset("orders", 0) < before.manifest().endOffset());
         world.bucket().heal();
         world.runUntil(() -> broker.alarms().isRaised(StrayAlarm.NAME), LIMIT_MS, "the alarm");
         world.runFor(2_000);
