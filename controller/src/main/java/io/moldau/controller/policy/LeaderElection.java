@@ -69,12 +69,14 @@ final class LeaderElection {
      *
      * @param elected the result of {@link #reelect}
      * @param survived the brokers that can lead and have run all along: they are preferred
+     * @param unconfirmed whether the topic is: even a member then sets a longer log aside, so no such follower stays
      */
     static Optional<LeaderAndIsr> afterKills(
             PartitionImage partition,
             Optional<LeaderAndIsr> elected,
             IntPredicate killed,
             IntPredicate survived,
+            boolean unconfirmed,
             int controllerEpoch) {
         LeaderAndIsr now = partition.leadership();
         if (now == null
@@ -92,7 +94,7 @@ final class LeaderElection {
                 back.contains(next.leader()) ? firstOf(next.isr(), survived).orElse(next.leader()) : next.leader();
         List<Integer> isr = back.contains(leader)
                 ? List.of(leader)
-                : BrokerLists.filter(next.isr(), id -> !killed.test(id) || id == back.get(0));
+                : BrokerLists.filter(next.isr(), id -> !killed.test(id) || (id == back.get(0) && !unconfirmed));
         return Optional.of(now.next(leader, isr, controllerEpoch).asRestart());
     }
 

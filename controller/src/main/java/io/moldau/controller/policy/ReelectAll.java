@@ -1,9 +1,11 @@
 package io.moldau.controller.policy;
 
+import io.moldau.config.TopicConfig;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.cluster.ClusterChange.PartitionsSet;
 import io.moldau.controller.cluster.ClusterDelta;
 import io.moldau.controller.cluster.ClusterImage;
+import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.cluster.LeaderAndIsr;
 import io.moldau.controller.cluster.PartitionImage;
 import io.moldau.controller.cluster.TopicImage;
@@ -53,6 +55,8 @@ final class ReelectAll {
                             elected,
                             killed::contains,
                             image.canLead(topic, partition.partition()).and(id -> hasSurvivors && !killed.contains(id)),
+                            Boolean.parseBoolean(
+                                    image.config(ConfigEntity.topic(topic)).get(TopicConfig.UNCONFIRMED)),
                             image.controllerEpoch());
         });
     }
