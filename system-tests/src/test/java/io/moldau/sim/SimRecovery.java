@@ -30,7 +30,7 @@ final class SimRecovery {
         long nowMs = world.broker(1).clock().wallMs();
         List<BrokerInventory> inventories = new ArrayList<>();
         for (SimNode node : world.brokers()) {
-            inventories.add(Inventories.take(List.copyOf(node.disks()), node.id(), nowMs));
+            inventories.add(Inventories.take(List.copyOf(node.disks()), node.id(), false, nowMs));
         }
         Plan plan = new Reconciliation(BrokerConfig.of(Map.of()), inventories, Map.of(), nowMs).recover(present);
         for (List<StoreOp> transaction : TreeWrites.between(present, plan.nodes())) {

@@ -91,7 +91,7 @@ final class StoppedBroker implements AutoCloseable {
         requireAllDirectories(existing);
         BrokerInventory inventory;
         try {
-            inventory = Inventories.take(existing, config.brokerId(), nowMs);
+            inventory = Inventories.take(existing, config.brokerId(), config.isQuorumOnly(), nowMs);
         } catch (RecoveryException e) {
             throw new Failure(file + ": " + e.getMessage(), e);
         }

@@ -57,9 +57,11 @@ public final class Inventories {
      *
      * @param disks those that exist
      * @param configuredId from the configuration, or -1
+     * @param quorumOnly whether the configuration is that of a member of the quorum that is no broker
      * @throws RecoveryException if the directories disagree about their broker or cluster, or nothing names the broker
      */
-    public static BrokerInventory take(List<Disk> disks, int configuredId, long nowMs) throws IOException {
+    public static BrokerInventory take(List<Disk> disks, int configuredId, boolean quorumOnly, long nowMs)
+            throws IOException {
         Inventories found = new Inventories(configuredId);
         for (Disk disk : disks) {
             found.identify(disk);
@@ -80,7 +82,8 @@ public final class Inventories {
                 found.logs,
                 null,
                 found.levels,
-                List.copyOf(found.tiered));
+                List.copyOf(found.tiered),
+                quorumOnly);
     }
 
     /** An inventory with the tree in its broker's log of the quorum, which has the cluster's secrets. */
@@ -96,7 +99,8 @@ public final class Inventories {
                 inventory.logs(),
                 new InventoryQuorumLog(image.foundedMs(), image.term(), image.lastIndex(), image.czxid(), backup),
                 inventory.levels(),
-                inventory.tiered());
+                inventory.tiered(),
+                inventory.quorumOnly());
     }
 
     /** The log of the quorum in an inventory, without its voters; empty if the broker has none. */

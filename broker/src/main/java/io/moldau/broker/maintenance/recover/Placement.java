@@ -17,6 +17,9 @@ final class Placement {
 
     private final NavigableSet<Integer> described = new TreeSet<>();
 
+    /** Those that can have replicas, unlike a mere member of the quorum. */
+    private final NavigableSet<Integer> brokers = new TreeSet<>();
+
     /** Those without any log: they have probably lost their disks, and had replicas before. */
     private final NavigableSet<Integer> blank = new TreeSet<>();
 
@@ -27,6 +30,10 @@ final class Placement {
     Placement(List<BrokerInventory> inventories) {
         for (BrokerInventory inventory : inventories) {
             described.add(inventory.brokerId());
+            if (inventory.quorumOnly()) {
+                continue;
+            }
+            brokers.add(inventory.brokerId());
             if (inventory.logs().isEmpty()) {
                 blank.add(inventory.brokerId());
             }
@@ -44,7 +51,7 @@ final class Placement {
     }
 
     boolean hasGapInIds() {
-        return described.last() - described.first() >= described.size();
+        return !brokers.isEmpty() && brokers.last() - brokers.first() >= brokers.size();
     }
 
     Set<Integer> absent() {
@@ -78,7 +85,7 @@ final class Placement {
     List<Integer> place(Set<Integer> holders, Set<Integer> longest, int size) {
         Set<Integer> replicas = new LinkedHashSet<>(leastUsed(longest, preferred, 1));
         replicas.addAll(holders);
-        replicas.addAll(leastUsed(holders.isEmpty() ? described : blank, added, size - replicas.size()));
+        replicas.addAll(leastUsed(holders.isEmpty() ? brokers : blank, added, size - replicas.size()));
         return List.copyOf(replicas);
     }
 

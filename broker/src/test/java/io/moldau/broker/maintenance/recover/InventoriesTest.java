@@ -51,7 +51,7 @@ class InventoriesTest {
         disk.put(OffsetCheckpoint.CLEANER_OFFSETS, "0\n1\norders 0 2\n".getBytes(UTF_8));
         List<String> before = disk.paths();
 
-        BrokerInventory inventory = Inventories.take(List.of(disk), -1, 0);
+        BrokerInventory inventory = Inventories.take(List.of(disk), -1, false, 0);
 
         assertThat(inventory)
                 .returns(1001, BrokerInventory::brokerId)
@@ -71,7 +71,7 @@ class InventoriesTest {
         byte[] key = Versioned.write(new OffsetCommitKey("billing", "orders", 0), 1);
         log("__consumer_offsets-3", KeyedBatches.of(new String(key, UTF_8) + "=offset"));
 
-        assertThat(Inventories.take(List.of(disk), 1, 0).logs())
+        assertThat(Inventories.take(List.of(disk), 1, false, 0).logs())
                 .extracting(InventoryLog::firstOwner)
                 .containsExactly("billing");
     }
@@ -81,12 +81,14 @@ class InventoriesTest {
         SimDisk second = new SimDisk("more");
         disk.createDirectory("");
         second.createDirectory("");
-        assertThatThrownBy(() -> Inventories.take(List.of(disk), -1, 0)).hasMessageContaining("neither broker.id");
+        assertThatThrownBy(() -> Inventories.take(List.of(disk), -1, false, 0))
+                .hasMessageContaining("neither broker.id");
 
         new MetaProperties(1, "ours", null).write(disk);
         new MetaProperties(1, "theirs", null).write(second);
-        assertThatThrownBy(() -> Inventories.take(List.of(disk), 2, 0)).hasMessageContaining("belongs to broker 1");
-        assertThatThrownBy(() -> Inventories.take(List.of(disk, second), 1, 0))
+        assertThatThrownBy(() -> Inventories.take(List.of(disk), 2, false, 0))
+                .hasMessageContaining("belongs to broker 1");
+        assertThatThrownBy(() -> Inventories.take(List.of(disk, second), 1, false, 0))
                 .hasMessageContaining("more belongs to cluster theirs");
     }
 
@@ -96,6 +98,6 @@ class InventoriesTest {
         log("plain-0", Batches.of(2, 0));
         new TierFile(0, 1).write(disk, "orders-0");
 
-        assertThat(Inventories.take(List.of(disk), 1, 0).tiered()).containsExactly("orders");
+        assertThat(Inventories.take(List.of(disk), 1, false, 0).tiered()).containsExactly("orders");
     }
 }

@@ -37,6 +37,7 @@ class ReconciliationTest {
     private static final String CLUSTER = "ours";
     private static final Uuid ID = new Uuid(1, 1);
     private static final Uuid OTHER_ID = new Uuid(2, 2);
+    private static final int VOTER = 77;
     private static final String OFFSETS = "__consumer_offsets";
 
     private final Map<String, String> settings = new HashMap<>(Map.of("zookeeper.connect", "zk:2181"));
@@ -66,7 +67,8 @@ class ReconciliationTest {
                 logs,
                 null,
                 List.of(),
-                List.of())));
+                List.of(),
+                id == VOTER)));
         return new Reconciliation(BrokerConfig.of(settings), inventories, chosen, nowMs);
     }
 
@@ -145,6 +147,19 @@ class ReconciliationTest {
         return TreeWrites.between(store, plan.nodes()).stream()
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    @Test
+    void aVoterThatIsNoBrokerGetsNoReplicaAndExplainsNoMissingLog() {
+        log(1, "orders", 0, 1, 10);
+        log(2, "orders", 0, 1, 10);
+        log(1, "orders", 1, 1, 10);
+        disks.put(VOTER, List.of());
+
+        Plan plan = recover();
+
+        assertThat(replicas(plan, "orders", 1)).containsExactly(1);
+        assertThat(plan.missing()).singleElement().asString().contains("1 of 2 expected logs");
     }
 
     @Test
@@ -364,7 +379,7 @@ class ReconciliationTest {
         put(foreign, StorePaths.CLUSTER_ID, ClusterIdNode.encode("theirs"));
         BrokerInventory ours = reconciliation().inventories().get(0);
         BrokerInventory theirs =
-                new BrokerInventory(2, "theirs", 0, -1, List.of(), -1, List.of(), null, List.of(), List.of());
+                new BrokerInventory(2, "theirs", 0, -1, List.of(), -1, List.of(), null, List.of(), List.of(), false);
         BrokerConfig config = BrokerConfig.of(settings);
 
         assertThatThrownBy(() -> reconciliation().recover(foreign)).hasMessageContaining("holds cluster theirs");
@@ -382,7 +397,7 @@ class ReconciliationTest {
         log(1, "plain", 0, 0, 5);
         List<String> seen = List.of("/config/topics/orders", "/config/topics/gone", "/config/brokers/<default>");
         var inventory = new BrokerInventory(
-                1, CLUSTER, 0, 5, seen, -1, Objects.requireNonNull(disks.get(1)), null, List.of(), List.of());
+                1, CLUSTER, 0, 5, seen, -1, Objects.requireNonNull(disks.get(1)), null, List.of(), List.of(), false);
 
         Plan plan = new Reconciliation(BrokerConfig.of(settings), List.of(inventory), chosen, 0).recover(store);
 

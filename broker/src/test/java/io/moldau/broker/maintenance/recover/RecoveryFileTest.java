@@ -57,6 +57,16 @@ class RecoveryFileTest {
     }
 
     @Test
+    void aStoredInventoryOfAMereVoterIsRead() {
+        byte[] file = Base64.getDecoder()
+                .decode("TW9sZGF1IGludmVudG9yeQoAAAAAAAcAAAAAAAAAAAD//////////wH//////////wH/AQIBAS+/kvk=");
+
+        assertThat(RecoveryFile.INVENTORY.decode("sample", file).quorumOnly()).isTrue();
+        assertThat(RecoveryFile.INVENTORY.decode("sample", INVENTORY_V0).quorumOnly())
+                .isFalse();
+    }
+
+    @Test
     void everyChangedByteAndEveryMissingEndIsNoticed() {
         for (int i = 0; i < BACKUP_V0.length; i++) {
             byte[] changed = BACKUP_V0.clone();
