@@ -34,8 +34,8 @@ final class Registration {
     private final MetadataCache metadata;
     private final CompletableFuture<Void> live = new CompletableFuture<>();
 
-    /** Whether the local replicas may lack records that other brokers assume they have. */
-    private boolean lostWrites;
+    /** Whether the registration still names lost writes or a kill. */
+    private boolean namesLastRun;
 
     private Consumer<List<Endpoint>> advertise = endpoints -> {};
 
@@ -54,7 +54,7 @@ final class Registration {
      * @return completes when the cluster's metadata lists the broker as live: from then on it serves clients
      */
     CompletableFuture<Void> begin(BrokerNode node, int sessionTimeoutMs, ControlPlane control, LogStore logs) {
-        lostWrites = node.lostWrites();
+        namesLastRun = node.lostWrites() || node.wasKilled();
         BrokerRegistrar registrar = new BrokerRegistrar(
                 ports.store(),
                 ports.controllerLoop(),
@@ -67,14 +67,14 @@ final class Registration {
             checkController(image.controllerId());
             if (image.isLive(brokerId)) {
                 live.complete(null);
-                if (!lostWrites) {
-                    registrar.clearLastRun();
-                } else {
+                if (namesLastRun) {
                     ifControllerHasTopics(logs, image, () -> {
-                        if (lostWrites) {
-                            lostWrites = false;
+                        if (namesLastRun) {
+                            namesLastRun = false;
                             registrar.clearLastRun();
-                            logs.clearLostWrites();
+                            if (node.lostWrites()) {
+                                logs.clearLostWrites();
+                            }
                         }
                     });
                 }

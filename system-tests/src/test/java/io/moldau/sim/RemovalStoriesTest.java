@@ -3,9 +3,12 @@ package io.moldau.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.maintenance.stray.StrayAlarm;
+import io.moldau.controller.store.ControllerNode;
+import io.moldau.controller.store.StorePaths;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.client.SimWriter;
 import io.moldau.sim.disk.SimDisk;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -215,13 +218,7 @@ class RemovalStoriesTest {
     @CsvSource({"1, false", "1, true", "2, false"})
     void theLastRecordsOutliveAKillOfAllAndAnOldDisk(int restored, boolean together) {
         start("plain");
-        SimWriter writer = world.writer(TOPIC, 1, SimWriter.Acks.ALL).slowly().unchecked();
-        until(() -> writer.acknowledged() > 10, "records");
-        SimDisk.Copy old = world.broker(restored).disk().copy("");
-        long before = writer.acknowledged();
-        until(() -> writer.acknowledged() > before + 1, "two more");
-        writer.finish();
-        until(writer::isDone, "the last record");
+        SimDisk.Copy old = copyBeforeTheLastRecords(restored);
         world.brokers().forEach(SimNode::kill);
         world.broker(restored).disk().restore(old);
         world.broker(restored).ensureRunning();
@@ -234,6 +231,65 @@ class RemovalStoriesTest {
         world.runFor(25_000);
         assertThat(bytes(other, world.store().leader(ORDERS) == other && together ? LOG : "-stray/"))
                 .isEqualTo(stored);
+    }
+
+    private SimDisk.Copy copyBeforeTheLastRecords(int restored) {
+        SimWriter writer = world.writer(TOPIC, 1, SimWriter.Acks.ALL).slowly().unchecked();
+        until(() -> writer.acknowledged() > 10, "records");
+        SimDisk.Copy old = world.broker(restored).disk().copy("");
+        long before = writer.acknowledged();
+        until(() -> writer.acknowledged() > before + 1, "two more");
+        writer.finish();
+        until(writer::isDone, "the last record");
+        return old;
+    }
+
+    @Test
+    void aBrokerReportsItsKillUntilTheControllerKnowsItsTopics() {
+        start("plain");
+        reassign(1, 2, 3);
+        world.invariants().suspend();
+        SimDisk.Copy old = copyBeforeTheLastRecords(1);
+        // The next controller waits for the answer of this machine.
+        world.broker(3).crash();
+        world.broker(2).kill();
+        world.broker(1).kill();
+        world.broker(1).disk().restore(old);
+        world.storeMistakes().dropTopicId(TOPIC);
+        world.zooKeeper().expire(world.broker(controller()).host());
+        SimNode first = world.broker(1);
+        world.zooKeeper().expire(first.host());
+        first.ensureRunning();
+        until(() -> first.broker() != null, "a controller that waits for the id");
+        world.runFor(400);
+        assertThat(world.store().topicId(TOPIC)).isNull();
+        world.zooKeeper().expire(first.host());
+        world.runFor(25_000);
+        assertKeptAtReturn(2, "-stray/");
+    }
+
+    private int controller() {
+        return ControllerNode.decode(world.zooKeeper()
+                        .tree()
+                        .read(StorePaths.CONTROLLER, null)
+                        .orElseThrow()
+                        .data())
+                .brokerId();
+    }
+
+    @Test
+    void aRemovedReplicaKeepsTheEndThatAKilledControllerHasLost() {
+        start("plain");
+        write(20);
+        world.broker(2).kill();
+        reassign(1);
+        world.brokers().forEach(SimNode::kill);
+        SimDisk disk = world.broker(1).disk();
+        byte[] content = disk.bytes(lastSegment(1));
+        disk.put(lastSegment(1), Arrays.copyOf(content, content.length - 10));
+        world.broker(1).ensureRunning();
+        world.runFor(25_000);
+        assertKeptAtReturn(2, "-stray/");
     }
 
     @Test

@@ -79,9 +79,12 @@ final class LeaderElection {
             boolean unconfirmed,
             int controllerEpoch) {
         LeaderAndIsr now = partition.leadership();
-        if (now == null
-                || (elected.isEmpty()
-                        && (partition.replicas().size() < 2 || now.controllerEpoch() == controllerEpoch))) {
+        if (now == null) {
+            return elected;
+        }
+        // The removal of a replica raises the epoch, and its broker may still have the log.
+        boolean isOnlyLog = partition.replicas().size() < 2 && now.leaderEpoch() == 0;
+        if (elected.isEmpty() && (isOnlyLog || now.controllerEpoch() == controllerEpoch)) {
             // There is no other log, or this controller has only just created the partition.
             return elected;
         }
