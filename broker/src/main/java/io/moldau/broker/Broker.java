@@ -129,7 +129,8 @@ public final class Broker {
         parts.add(RestoreGraph.of(context, control, relations, security.acls(), features, guard));
         TierGraph tier = null;
         if (guard != null) {
-            tier = new TierGraph(context, guard, replication, features);
+            tier = new TierGraph(
+                    context, guard, replication, features, logs.replicas().lostLogs());
             parts.add(tier);
         }
         parts.add(

@@ -3,6 +3,7 @@ package io.moldau.broker;
 import io.moldau.broker.control.Forwarder;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.metadata.FeatureLevels;
+import io.moldau.broker.partition.LostLogs;
 import io.moldau.broker.partition.RefusedReplicas;
 import io.moldau.broker.tier.Duty;
 import io.moldau.broker.tier.TierPorts;
@@ -44,6 +45,7 @@ final class TierGraph implements Part {
     private final TierPorts ports;
     private final EpochRequests epochs;
     private final BucketUse use;
+    private final LostLogs lostLogs;
     private final RefusedReplicas awaiting;
     private final UploadDuties uploads;
     private final RemoteReaders readers;
@@ -53,7 +55,13 @@ final class TierGraph implements Part {
     private final List<TierShard> shards = new ArrayList<>();
     private final TierMeters meters = new TierMeters();
 
-    TierGraph(BrokerContext broker, WriterGuard guard, ReplicationGraph replication, FeatureLevels features) {
+    TierGraph(
+            BrokerContext broker,
+            WriterGuard guard,
+            ReplicationGraph replication,
+            FeatureLevels features,
+            LostLogs lostLogs) {
+        this.lostLogs = lostLogs;
         this.broker = broker;
         this.epochs =
                 new EpochRequests(new Forwarder(broker.id(), broker.listener(), broker.dialer(), broker.metadata()));
@@ -152,7 +160,7 @@ final class TierGraph implements Part {
 
     private List<Duty> duties(TieredReplica replica) {
         List<Duty> duties = new ArrayList<>();
-        duties.add(new Resumption(replica, epochs, use, awaiting));
+        duties.add(new Resumption(replica, epochs, use, awaiting, lostLogs));
         duties.add(new StartCheck(replica, use));
         duties.addAll(uploads.of(replica));
         duties.add(new UseNote(replica, use));

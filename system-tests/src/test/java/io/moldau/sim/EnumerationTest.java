@@ -9,6 +9,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** No sequence of an operator's steps loses or hides a record. docs/internals/simulation.md has the options. */
 @ExtendWith(QuietLog.class)
@@ -23,6 +25,25 @@ class EnumerationTest {
     @Test
     void eachStep() {
         requireClean(new Enumeration(SEED, List.of(OperatorStep.values()), 1), ClusterShape.values());
+    }
+
+    /** Long sequences on which a safeguard or an exemption depends. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "tiered-single:bucket-down,old-leader-disk,run-old-release,reassign",
+                "tiered-single:wrong-bucket,run-old-release,lose-store,confirm",
+                "tiered-single:lose-bucket,kill-leader,empty-leader-disk,lose-store",
+                "tiered-single:old-store,old-leader-disk,lead-without-bucket,old-bucket",
+                "tiered-single:old-store,reassign,old-leader-disk,old-bucket",
+                "tiered-single:clone-writes,old-leader-disk,lead-without-bucket,old-bucket",
+                "tiered-single:kill-leader,empty-leader-disk,lose-store,old-bucket",
+                "tiered-single:kill-leader,empty-leader-disk,lose-store,lose-bucket",
+                "tiered-pair:kill-leader,old-leader-disk,run-old-release,old-bucket",
+                "copied-pair:lose-bucket,kill-all,empty-all-disks,lose-store",
+            })
+    void hardSequences(String name) {
+        assertThatCode(SequenceRun.of(StepSequence.parse(name), SEED)::run).doesNotThrowAnyException();
     }
 
     @Test

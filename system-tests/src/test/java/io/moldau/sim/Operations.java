@@ -9,6 +9,7 @@ import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.broker.maintenance.recover.RecoveryException;
 import io.moldau.broker.tier.restore.ForgottenTopics;
+import io.moldau.broker.tier.restore.Resumption;
 import io.moldau.broker.tier.writer.WriterGuard;
 import io.moldau.chaos.history.Value;
 import io.moldau.config.TopicTiering;
@@ -345,10 +346,22 @@ final class Operations {
 
     void restoreBucket() {
         bucket.restore(oldObjects);
+        writeOffIfUnread();
     }
 
     void removeObjects(String suffix) {
         bucket.remove(key -> key.endsWith(suffix));
+        writeOffIfUnread();
+    }
+
+    /** For a fault of the bucket, while only the bucket shows how far the log has reached and no replica has looked. */
+    private void writeOffIfUnread() {
+        boolean isOnlyEvidence = cluster.replicas().isEmpty()
+                ? traces.contains("new cluster")
+                : world.store().inSync(ID).stream().map(world::broker).allMatch(rewound::contains);
+        if (isOnlyEvidence && cluster.leader().isEmpty() && !cluster.hasAlarm(Resumption.ALARM)) {
+            writeOff();
+        }
     }
 
     // A second cluster

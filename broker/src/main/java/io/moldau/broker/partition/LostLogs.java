@@ -146,6 +146,16 @@ public final class LostLogs {
         }
     }
 
+    /** A replica leads although it has seen later records in the bucket. Any thread. */
+    public void onShortLeader(TopicPartition partition, LogDir dir) {
+        loop.execute(() -> {
+            Listing listing = lost.get(dir);
+            if (listing != null && listing.partitions.add(partition)) {
+                listing.onChange();
+            }
+        });
+    }
+
     /** The replica is removed. The alarm stays: a partition that has moved still lacks the records. */
     void onRemoved(TopicPartition partition) {
         replaced.remove(partition);

@@ -143,7 +143,7 @@ public interface RemoteAdmin {
     CompletableFuture<Restored> restore(String topic, Uuid id, Options options);
 
     /**
-     * Makes this cluster the writer of its bucket after the alarm {@code bucket-contested} or {@code cluster-moved}.
+     * Makes this cluster the writer of its bucket after the alarm {@code bucket-contested}, {@code bucket-unknown} or {@code cluster-moved}.
      * Takes up to 25 s, and fails if
      * the other writer still runs.
      *

@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 /** {@code moldau remote own}. */
 @Command(
         description = {
-            "Makes this cluster the writer of its bucket, after the alarm bucket-contested or cluster-moved.",
+            "Makes this cluster the writer of its bucket, after the alarm bucket-contested, bucket-unknown or cluster-moved.",
             "Never run it on a copy that shares the bucket with its original: give the copy another moldau.remote.url first.",
             "It takes up to 25 s, in which a second writer that still runs objects."
         })

@@ -16,6 +16,7 @@ import io.moldau.broker.tier.upload.Lineage;
 import io.moldau.broker.tier.upload.Salvage;
 import io.moldau.config.RemoteConfig;
 import io.moldau.config.TopicTiering;
+import io.moldau.protocol.wire.Uuid;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -134,8 +135,7 @@ public final class StartCheck implements Duty {
     /** An empty or wrong bucket says nothing about a partition that has had a manifest. */
     private CompletableFuture<Boolean> withoutManifest() {
         long start = log.logStartOffset();
-        return use.isNoted(
-                        Objects.requireNonNull(log.topicId()), log.partition().partition())
+        return hasHadManifest()
                 .whenCompleteAsync((noted, error) -> {}, replica.loop())
                 .thenCompose(noted -> noted
                         ? failedFuture(new IOException(replica.ports().store().name()
@@ -143,6 +143,17 @@ public final class StartCheck implements Duty {
                                 + RemoteConfig.URL
                                 + "; only if the objects are lost as well, delete the records before that offset"))
                         : settle());
+    }
+
+    /** A recovery loses the store's note. The start that no order explains renews it, so that it outlasts the confirmation. */
+    private CompletableFuture<Boolean> hasHadManifest() {
+        Uuid topicId = Objects.requireNonNull(log.topicId());
+        int partition = log.partition().partition();
+        boolean mayLackNote = log.config().isUnconfirmed() && wouldUpload();
+        return use.isNoted(topicId, partition)
+                .thenCompose(noted -> noted || !mayLackNote
+                        ? completedFuture(noted)
+                        : use.note(topicId, List.of(partition)).thenApply(created -> true));
     }
 
     /** Whether the bucket's records below an offset can be those of this log. */

@@ -8,6 +8,7 @@ import io.moldau.broker.log.disk.DiskFile;
 import io.moldau.broker.log.producer.ActiveProducer;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.broker.partition.Continuity;
+import io.moldau.broker.partition.LostLogs;
 import io.moldau.broker.partition.PartitionState;
 import io.moldau.broker.partition.RefusedReplicas;
 import io.moldau.broker.partition.TransactionMarker;
@@ -55,20 +56,26 @@ public final class Resumption implements Duty {
     private final EpochRequests epochs;
     private final BucketUse use;
     private final RefusedReplicas awaiting;
+    private final LostLogs lostLogs;
     private final UnwrittenMark mark;
 
     /** The leader epoch that is about to end: the controller has given a higher one, or the log is being set aside. */
     private int supersededEpoch = -1;
 
+    /** How far a manifest has reached beyond the log while the replica waits to lead; exclusive, or 0. */
+    private long seenEnd;
+
     private boolean alarmed;
 
     /** @param awaiting the broker's {@link #alarm}, on the loop of {@code use} */
-    public Resumption(TieredReplica replica, EpochRequests epochs, BucketUse use, RefusedReplicas awaiting) {
+    public Resumption(
+            TieredReplica replica, EpochRequests epochs, BucketUse use, RefusedReplicas awaiting, LostLogs lostLogs) {
         this.replica = replica;
         this.continuity = replica.partition().continuity();
         this.epochs = epochs;
         this.use = use;
         this.awaiting = awaiting;
+        this.lostLogs = lostLogs;
         this.mark = new UnwrittenMark(replica.log(), continuity);
     }
 
@@ -93,6 +100,7 @@ public final class Resumption implements Duty {
         PartitionState awaited = replica.partition().awaitedLeadership();
         if (awaited == null || replica.hasEnded()) {
             setAlarm(false);
+            seenEnd = 0;
         } else {
             replica.loop().schedule(BRIEF_WAIT_MS, () -> stopWaiting(awaited));
         }
@@ -106,8 +114,22 @@ public final class Resumption implements Duty {
             setAlarm(true);
         } else {
             continuity.setUnchecked(!continuity.isAdopted());
-            replica.partition().takeLeadership();
+            takeLeadership();
         }
+    }
+
+    /** The bucket may lose the later records, or has lost them, and nothing else would show that they have existed. */
+    private void takeLeadership() {
+        Log log = replica.log();
+        if (log.endOffset() < seenEnd && !continuity.isAdopted()) {
+            LOG.warn(
+                    "{} leads from offset {}, although the bucket has reached {}",
+                    log.partition(),
+                    log.endOffset(),
+                    seenEnd);
+            lostLogs.onShortLeader(log.partition(), log.dir());
+        }
+        replica.partition().takeLeadership();
     }
 
     private void setAlarm(boolean raised) {
@@ -249,6 +271,7 @@ public final class Resumption implements Duty {
         boolean isOutrun = !continuity.isAdopted() && Lineage.isOutrun(log, manifest);
         if (isOutrun) {
             continuity.doubt();
+            seenEnd = Math.max(seenEnd, manifest.endOffset());
             if (replica.manifests().contest() != null) {
                 return refuse("is not continued: " + replica.manifests().contest());
             }
@@ -393,7 +416,7 @@ public final class Resumption implements Duty {
             var unused =
                     replica.log().appendAsCoordinator(new RecordBatch().wrap(batch, 0), awaited.leaderEpoch(), nowMs());
         }
-        replica.partition().takeLeadership();
+        takeLeadership();
         return CompletableFuture.completedFuture(true);
     }
 

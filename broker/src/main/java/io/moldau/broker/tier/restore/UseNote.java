@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Notes in the metadata store that the partition has a manifest, once its leader has read or written one. */
+/** Notes in the metadata store that the partition has a manifest, once its leader has read or written one, or relies on one. */
 public final class UseNote implements Duty {
 
     private final TieredReplica replica;
@@ -28,7 +28,9 @@ public final class UseNote implements Duty {
 
     @Override
     public @Nullable CompletableFuture<?> step() {
-        if (noted || replica.manifests().known() == null || replica.manifests().leaderEpoch() < 0) {
+        boolean isUsed =
+                replica.manifests().known() != null || replica.log().tier().hasRemoteRecords();
+        if (noted || !isUsed || replica.manifests().leaderEpoch() < 0) {
             return null;
         }
         Uuid topicId = Objects.requireNonNull(replica.log().topicId());

@@ -239,12 +239,17 @@ final class Claim implements Duty {
     private boolean mayShareEpochs(Manifest found) {
         return (replica.partition().continuity().isAdopted()
                         || (!hasAgreed
-                                && replica.partition().continuity().leadsFromDisk()
+                                && mayHaveUncomparedRecords(found)
                                 && Lineage.commonEnd(log, found) >= found.endOffset())
                         || (ledUnchecked && found.leaderEpoch() == manifests.leaderEpoch()))
                 && !log.compaction().mayHaveGaps()
                 && log.integrity().quarantine().damaged().stream()
                         .allMatch(range -> range.end() <= log.head().firstStoredOffset());
+    }
+
+    /** An earlier run may have led without the bucket, and so may a former leader whose epoch the manifest lacks. */
+    private boolean mayHaveUncomparedRecords(Manifest found) {
+        return replica.partition().continuity().leadsFromDisk() || found.leaderEpoch() < manifests.leaderEpoch() - 1;
     }
 
     /** The stray of the bucket from which the log's segments are copied, if it continues the manifest's older ones. */

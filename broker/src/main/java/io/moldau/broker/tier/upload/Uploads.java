@@ -175,13 +175,18 @@ final class Uploads implements Duty {
         }
     }
 
-    /** Only a manifest can prove that the objects of a failed upload are orphans, so it comes before the first. */
+    /**
+     * Only a manifest can prove that the objects of a failed upload are orphans, so it comes before the first. An empty
+     * one may be rebuilt in a bucket that has lost the topic's file too.
+     */
     private CompletableFuture<Manifest> stored(Manifest manifest) {
-        return manifest.generation() > 0
+        return manifest.segmentCount() > 0
                 ? completedFuture(manifest)
                 : describeTopic
                         .get()
-                        .thenCompose(described -> replica.manifests().write(manifest));
+                        .thenCompose(described -> manifest.generation() > 0
+                                ? completedFuture(manifest)
+                                : replica.manifests().write(manifest));
     }
 
     private CompletableFuture<Manifest> upload(Manifest basis, Sealed local, long position, OffsetRange offsets) {
