@@ -40,6 +40,9 @@ class EnumerationTest {
                 "tiered-single:kill-leader,empty-leader-disk,lose-store,old-bucket",
                 "tiered-single:kill-leader,empty-leader-disk,lose-store,lose-bucket",
                 "tiered-pair:kill-leader,old-leader-disk,run-old-release,old-bucket",
+                "tiered-pair:wrong-bucket,run-old-release,lose-store,confirm",
+                "tiered-pair:reassign,bucket-down,empty-leader-disk,kill-leader",
+                "tiered-pair:reassign,clone-writes,old-follower-disk,remove-first-segment",
                 "copied-pair:lose-bucket,kill-all,empty-all-disks,lose-store",
             })
     void hardSequences(String name) {

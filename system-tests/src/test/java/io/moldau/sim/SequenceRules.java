@@ -128,14 +128,19 @@ final class SequenceRules {
         throw Rule.ACKNOWLEDGED_ON_DISK.broken(ID, describe(lost));
     }
 
+    /** Like any consumer it follows the leadership, which may return to the preferred replica meanwhile. */
     private void read() {
         cluster.leader().ifPresent(leader -> {
+            blocked.clear();
             try (SimDirectClient client = new SimDirectClient(world, leader.address(), ID)) {
                 long offset = world.replicas().startOffset(ID);
                 long end = world.replicas().endOffset(ID);
                 for (isOffline = false; offset < end; ) {
                     offset = read(client, offset);
                 }
+            }
+            if (!blocked.isEmpty() && !cluster.leader().orElse(leader).equals(leader)) {
+                read();
             }
         });
         world.timeline().note("a consumer gets " + served + ", and no answer at " + blocked);
