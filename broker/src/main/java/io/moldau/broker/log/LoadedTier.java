@@ -1,10 +1,16 @@
 package io.moldau.broker.log;
 
+import io.moldau.broker.log.checkpoint.LastShutdown;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.TierFile;
 import io.moldau.broker.log.directory.LogContext;
+import io.moldau.broker.log.disk.Disk;
+import io.moldau.broker.log.disk.DiskFile;
+import io.moldau.broker.log.segment.BatchCursor;
+import io.moldau.broker.log.segment.CorruptSegmentException;
 import io.moldau.broker.log.segment.SegmentFiles;
 import java.io.IOException;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -47,13 +53,19 @@ final class LoadedTier {
         return file == null ? 0 : file.localOffset();
     }
 
-    /** Finishes a deletion that a crash has undone in part: it may have left gaps. Updates {@code names}. */
-    void deleteUploaded(Set<String> names) throws IOException {
+    /**
+     * Finishes a deletion that a crash has undone in part: it may have left gaps. One that has not begun needs a new proof.
+     * Updates {@code names}.
+     */
+    void deleteUploaded(Set<String> names, LastShutdown lastRun) throws IOException {
         if (file == null) {
             return;
         }
         var bases = new TreeSet<Long>();
         names.forEach(name -> SegmentFiles.offsetOf(name, SegmentFiles.LOG).ifPresent(bases::add));
+        if (lastRun != LastShutdown.CRASHED && isUntouched(bases, names, file.localOffset())) {
+            return;
+        }
         Long first = bases.floor(file.localOffset());
         for (long base : bases.headSet(first == null ? 0 : first)) {
             for (String suffix : SegmentFiles.SEGMENT_SUFFIXES) {
@@ -61,6 +73,29 @@ final class LoadedTier {
                 names.remove(SegmentFiles.name(base, suffix));
             }
         }
+    }
+
+    /** Whether the segments below an offset reach it without a gap. A deletion begins with their producer snapshots. */
+    private boolean isUntouched(NavigableSet<Long> bases, Set<String> names, long end) throws IOException {
+        long next = bases.isEmpty() ? 0 : bases.first();
+        if (!bases.contains(end) || (next > 0 && !names.contains(SegmentFiles.name(next, SegmentFiles.SNAPSHOT)))) {
+            return false;
+        }
+        for (long base : bases.headSet(end)) {
+            if (base != next) {
+                return false;
+            }
+            try (DiskFile segment = context.disk()
+                    .open(SegmentFiles.path(context.directory(), base, SegmentFiles.LOG), Disk.Access.READ)) {
+                var cursor = new BatchCursor(BatchCursor.SMALL_WINDOW_BYTES);
+                for (cursor.start(segment, 0, segment.size()); cursor.next(); ) {
+                    next = cursor.batch().nextOffset();
+                }
+            } catch (CorruptSegmentException e) {
+                return false;
+            }
+        }
+        return next == end;
     }
 
     /**

@@ -117,7 +117,7 @@ public final class LogLoader {
         var stale = new StaleFiles(context.disk(), context.directory(), recovery.cursor());
         LoadedTier tier = LoadedTier.read(context);
         Set<String> files = stale.clear(trustedOffsets(context, lastRun).from(tier.localOffset()));
-        tier.deleteUploaded(files);
+        tier.deleteUploaded(files, lastRun);
         return new Log(context, config, load(context, config, lastRun, new Found(files, stale, topicId, tier)));
     }
 

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Puts one segment from the bucket before the first segment of a log. Owned by the partition's loop; used once.
  *
- * <p>The log's {@link TierFile} is lowered last. Until then a restart deletes the new segment, whole or not, as one that
+ * <p>The log's {@link TierFile} is lowered last. Until then a restart may delete the new segment, whole or not, as one that
  * the bucket has.
  */
 public final class SegmentReturn {

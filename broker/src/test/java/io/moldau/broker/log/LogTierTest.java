@@ -172,4 +172,17 @@ class LogTierTest {
                 .extracting(ActiveProducer::producerId)
                 .containsExactly(PRODUCER);
     }
+
+    @Test
+    void aStartBeginsNoDeletionThatWasOnlyNoted() {
+        Log log = filled(fixture);
+        var unused = fixture.onLoop(
+                () -> log.tier().deleteLocalBelow(25, log.config().segments(), CompletableFuture::new));
+        fixture.scheduler.runReady();
+        assertThat(disk.exists(FILE)).isTrue();
+        disk.processDied();
+
+        assertThat(reopened(disk, "boot-1").localStartOffset()).isZero();
+        assertThat(disk.exists(FILE)).isFalse();
+    }
 }
