@@ -103,6 +103,14 @@ public final class LogTier {
         return found.records();
     }
 
+    /** Called when a replica leaves: it deletes what the leader shows it, and a cache may outlive the objects. */
+    public void forgetCached() {
+        RemoteLog found = hasRemoteRecords() ? remote() : null;
+        if (found != null) {
+            found.records().forgetCached();
+        }
+    }
+
     /**
      * Deletes the sealed segments that end at or below an offset. The log start offset stays.
      *

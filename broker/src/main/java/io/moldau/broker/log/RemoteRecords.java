@@ -71,4 +71,7 @@ public interface RemoteRecords {
 
     /** Asks the bucket for the exclusive end of this log's records there; 0 if it has none. */
     CompletableFuture<Long> uploadedEnd();
+
+    /** Makes the next reads download their records again. */
+    default void forgetCached() {}
 }

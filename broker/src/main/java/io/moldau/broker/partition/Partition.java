@@ -49,6 +49,7 @@ public final class Partition {
     private @Nullable PartitionState awaited;
 
     private List<Integer> adding = List.of();
+    private List<Integer> replicas = List.of();
 
     /** @param onDiverged receives this replica when it has stopped following, and needs an empty log */
     Partition(Log log, PartitionPorts ports, Consumer<Divergence> onDiverged) {
@@ -191,6 +192,10 @@ public final class Partition {
                 becomeLeader(assigned);
             }
             adding = assigned.adding();
+            if (!assigned.replicas().containsAll(replicas)) {
+                log.tier().forgetCached();
+            }
+            replicas = assigned.replicas();
             log.hold(false);
             return ErrorCode.NONE;
         } catch (ApiException e) {

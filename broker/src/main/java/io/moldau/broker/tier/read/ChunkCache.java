@@ -314,6 +314,11 @@ final class ChunkCache {
         evicted.forEach(this::remove);
     }
 
+    /** Removes the loaded chunks of a partition. */
+    void removeAll(RemotePartition partition) {
+        evict(0, entry -> entry.id.key().startsWith(partition.directory()));
+    }
+
     /** Removes a chunk whose download has ended, unless it is gone. */
     void remove(Entry entry) {
         if (entries.remove(entry.id, entry)) {

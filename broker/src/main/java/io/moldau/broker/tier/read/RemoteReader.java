@@ -114,6 +114,11 @@ final class RemoteReader implements RemoteRecords {
         return null;
     }
 
+    @Override
+    public void forgetCached() {
+        chunks.removeAll(catalog.objects());
+    }
+
     private void count(ChunkCache.Entry entry, @Nullable Found found) {
         if (found == null) {
             chunks.used(entry, true);
