@@ -6,6 +6,7 @@ import io.moldau.admin.StoredLog;
 import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
 import io.moldau.broker.maintenance.stray.StrayAlarm;
 import io.moldau.broker.tier.bucket.Bucket;
+import io.moldau.broker.tier.bucket.RemoteSegment;
 import io.moldau.broker.tier.watch.TierAlarms;
 import io.moldau.sim.bucket.BucketFault;
 import io.moldau.sim.check.BucketLog;
@@ -18,6 +19,8 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Records in the bucket that no replica serves, and the commands of production that find them and bring them back. */
 @ExtendWith(QuietLog.class)
@@ -132,9 +135,7 @@ class TierStrayStoriesTest {
     @Test
     void adoptingTheSegmentsBehindDamageKeepsTheBucketsOlderRecords() {
         begin(1);
-        world.operator().configure("orders", "local.retention.ms", "600000");
-        world.operator().configure("orders", "local.retention.bytes", "1000000");
-        world.runUntil(world.operator()::isDone, LIMIT_MS, "the setting");
+        keepOnDisk();
         write();
         write();
         write();
@@ -154,9 +155,7 @@ class TierStrayStoriesTest {
     @Test
     void aFailoverRightAfterAnAdoptionKeepsTheBucketsOlderRecords() {
         begin(2);
-        world.operator().configure("orders", "local.retention.ms", "600000");
-        world.operator().configure("orders", "local.retention.bytes", "1000000");
-        world.runUntil(world.operator()::isDone, LIMIT_MS, "the setting");
+        keepOnDisk();
         write();
         write();
         write();
@@ -280,5 +279,137 @@ class TierStrayStoriesTest {
         world.runFor(300);
 
         assertThat(world.broker(1).alarms().isRaised(TierAlarms.LOST)).isTrue();
+    }
+
+    private void keepOnDisk() {
+        world.operator().configure("orders", "local.retention.ms", "600000");
+        world.operator().configure("orders", "local.retention.bytes", "1000000");
+        world.runUntil(world.operator()::isDone, LIMIT_MS, "the setting");
+    }
+
+    private void awaitBothInSync() {
+        world.runUntil(() -> world.store().inSync(remote().partition()).size() == 2, LIMIT_MS, "both replicas");
+    }
+
+    @Test
+    void aManifestThatIsOneUploadBehindLosesNothingWithAllDisks() {
+        begin(2);
+        String key = remote().directory() + "manifest.json";
+        byte[] old = world.bucket().bytes(key);
+        long oldEnd = remote().manifest().endOffset();
+        SimWriter writer = world.writer("orders", 1, SimWriter.Acks.ALL).unchecked();
+        world.runUntil(() -> remote().manifest().endOffset() > oldEnd, LIMIT_MS, "an upload");
+        writer.finish();
+        List<Long> uploaded =
+                remote().segments().stream().map(RemoteSegment::crc32c).toList();
+        world.brokers().forEach(SimNode::kill);
+        world.brokers().forEach(node -> node.loseDisk(0));
+        world.bucket().put(key, old);
+
+        world.brokers().forEach(SimNode::start);
+        world.runFor(20_000);
+        commands.restore("orders", false);
+        world.runFor(10_000);
+
+        assertThat(remote().segments()).map(RemoteSegment::crc32c).containsAll(uploaded);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"follows", "lags", "leaves"})
+    void aReturningReplicaKeepsTheRecordsBelowARebuiltStart(String kind) {
+        begin(2);
+        keepOnDisk();
+        int lost = remote().segments().size() + 1;
+        write();
+        write();
+        BucketLog before = remote();
+        world.broker(1).hold();
+        world.runFor(20_000);
+        world.broker(2).hold();
+        world.broker(1).loseDisk(0);
+        world.bucket().remove(before.directory() + "manifest.json");
+        before.segments().subList(0, lost).forEach(each -> world.bucket().remove(before.keyOf(each)));
+        world.broker(1).start();
+        world.runFor(20_000);
+        world.broker(1).kill();
+        world.broker(1).start();
+        world.runFor(20_000);
+        commands.ask(admin -> admin.partitions().elect(List.of(before.partition()), true));
+        world.runUntil(() -> world.endOffset("orders", 0) == before.manifest().endOffset(), LIMIT_MS, "a leader");
+        if (kind.equals("lags")) {
+            world.operator().configure("orders", "local.retention.bytes", "1");
+            write();
+            write();
+            keepOnDisk();
+        } else if (kind.equals("leaves")) {
+            world.operator().reassign(before.partition(), List.of(1));
+            world.runFor(2_000);
+        }
+
+        world.broker(2).start();
+        world.runFor(20_000);
+
+        assertThat(commands.strays())
+                .singleElement()
+                .matches(
+                        each -> each.startOffset() < before.segments().get(lost).baseOffset());
+    }
+
+    @Test
+    void aFailoverRightAfterAnAdoptionKeepsAStartBeforeTheManifests() {
+        begin(2);
+        write();
+        write();
+        BucketLog before = remote();
+        world.brokers().forEach(SimNode::kill);
+        world.bucket().remove(before.directory() + "manifest.json");
+        world.bucket().remove(before.keyOf(before.segments().get(1)));
+        world.brokers().forEach(SimNode::start);
+        world.runFor(30_000);
+        commands.adopt(inBucket());
+        commands.confirm();
+        write();
+        StoredLog oldest = inBucket();
+        assertThat(remote().manifest().startOffset()).isPositive();
+
+        world.bucket().inject(BucketFault.FAILING, request -> request.kind().writes());
+        commands.adopt(oldest);
+        awaitBothInSync();
+        world.broker(world.store().leader(before.partition())).hold();
+        world.bucket().heal();
+        write();
+
+        assertThat(remote().manifest().startOffset()).isZero();
+        readUpTo("orders", world.endOffset("orders", 0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aMoveKeepsTheOnlyCopyOfALostObject(boolean isCached) {
+        begin(2);
+        keepOnDisk();
+        write();
+        BucketLog before = remote();
+        world.operator().reassign(before.partition(), List.of(1));
+        world.runFor(3_000);
+        world.operator().reassign(before.partition(), List.of(2, 1));
+        awaitBothInSync();
+        world.broker(1).restart();
+        world.runFor(20_000);
+        assertThat(world.store().leader(before.partition())).isEqualTo(2);
+        if (isCached) {
+            readUpTo("orders", before.manifest().endOffset());
+        }
+        String key = before.keyOf(before.segments().get(before.segments().size() - 1));
+        byte[] object = world.bucket().bytes(key);
+        world.bucket().remove(key);
+
+        world.operator().reassign(before.partition(), List.of(2));
+        world.runFor(20_000);
+        assertThat(world.broker(1).disk().paths()).anyMatch(path -> path.startsWith("orders-0/"));
+
+        world.bucket().put(key, object);
+        world.runFor(30_000);
+        assertThat(world.broker(1).disk().paths()).noneMatch(path -> path.startsWith("orders-0/"));
     }
 }

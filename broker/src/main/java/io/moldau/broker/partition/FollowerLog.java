@@ -56,6 +56,9 @@ public final class FollowerLog {
     /** Whether the controller had this replica in the ISR when it began to follow. */
     private boolean wasInSync;
 
+    /** Whether the log has taken a response of its present leader. */
+    private boolean hasAgreed;
+
     /** From the leader's last response. */
     private long leaderHighWatermark;
 
@@ -139,6 +142,7 @@ public final class FollowerLog {
         // A member of the ISR has caught up with the leader of that election, or with a later one.
         uncleanEpoch = wasInSync ? -1 : assigned.uncleanEpoch();
         restartEpoch = wasInSync ? -1 : assigned.restartEpoch();
+        hasAgreed = false;
         leaderStart.onNewLeader(wasInSync);
         if (log.epochs().latestEpoch() < 0) {
             truncateToHighWatermark();
@@ -173,6 +177,11 @@ public final class FollowerLog {
             truncateTo(commonEnd(diverging));
             return;
         }
+        String objection = againstStart(result.orderedStartOffset());
+        if (objection != null) {
+            onDiverged.accept(objection);
+            return;
+        }
         ByteBuffer records = result.records();
         ByteBuffer valid =
                 records.hasRemaining() ? records.slice(records.position(), validBytes(records, leaderEpoch)) : records;
@@ -180,6 +189,7 @@ public final class FollowerLog {
             return;
         }
         uncomparedEnd = 0;
+        hasAgreed = true;
         append(valid);
         adoptBounds(result);
     }
@@ -280,7 +290,7 @@ public final class FollowerLog {
 
     /** Removes all records and continues at {@code offset}, the start of the leader's log. */
     public void restartAt(long offset) {
-        String objection = Proof.againstRestart(log);
+        String objection = againstRestart(offset);
         truncate(
                 objection != null ? objection : leaderStart.againstRestartAt(offset, nowMs()),
                 () -> leaderStart.restartAt(offset));
@@ -355,7 +365,7 @@ public final class FollowerLog {
     }
 
     private CompletableFuture<Boolean> restartAt(RemoteLog.Tail tail, long start, BooleanSupplier stillWanted) {
-        String objection = Proof.againstRestart(log);
+        String objection = againstRestart(start);
         if (objection != null) {
             onDiverged.accept(objection);
             return CompletableFuture.completedFuture(false);
@@ -370,6 +380,15 @@ public final class FollowerLog {
                     }
                     return restarted;
                 });
+    }
+
+    private @Nullable String againstRestart(long start) {
+        String objection = Proof.againstRestart(log);
+        return objection != null ? objection : againstStart(start);
+    }
+
+    private @Nullable String againstStart(long start) {
+        return hasAgreed ? null : Proof.againstStart(log, start, uncleanEpoch, nowMs());
     }
 
     void setAside(String reason) {

@@ -88,6 +88,12 @@ final class LogComparison {
                     .formatted(bounds.start()));
             return;
         }
+        String objection = Proof.againstStart(
+                log, bounds.start(), leader.uncleanEpoch(), context.clock().wallMs());
+        if (objection != null) {
+            setAside(objection);
+            return;
+        }
         leaderEnd = bounds.end();
         long start = Math.max(bounds.start(), log.localStartOffset());
         samples.addAll(List.of(start, log.highWatermark() - 1, leaderEnd - 1, leaderEnd));

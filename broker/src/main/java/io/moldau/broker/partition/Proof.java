@@ -3,6 +3,7 @@ package io.moldau.broker.partition;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.store.Disposal;
 import io.moldau.broker.log.store.ReplicaStatus;
+import io.moldau.config.TopicTiering;
 import io.moldau.controller.cluster.Assignment;
 import io.moldau.protocol.wire.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -137,6 +138,21 @@ final class Proof {
     static @Nullable String againstRestart(Log log) {
         return log.config().isUnconfirmed() && log.sizeInBytes() > 0
                 ? "the leader had deleted these records " + UNCONFIRMED
+                : null;
+    }
+
+    /**
+     * Why a tiered log that has missed an unclean election must not take its leader's start for an order; or null. A leader
+     * with an empty log and no manifest starts at the oldest object that is left.
+     */
+    static @Nullable String againstStart(Log log, long start, int uncleanEpoch, long nowMs) {
+        return uncleanEpoch > log.epochs().latestEpoch()
+                        && log.localStartOffset() < Math.min(start, log.endOffset())
+                        && (log.tier().isMarked()
+                                || TopicTiering.of(log.config()).enabled())
+                        && log.head().keepsRecordsBelow(start, log.config().retention(), nowMs)
+                ? "after an unclean election the leader's log starts at offset " + start
+                        + ", and the bucket may have lost the records before it"
                 : null;
     }
 }

@@ -26,6 +26,8 @@ import java.util.function.Consumer;
  * @param releasing whether a leader may be about to drop all segments, because tiering is off. They can be read, but no
  *     replica may begin to rely on them
  * @param era of the bucket's writer, in which a leader has last compared the segments with its log
+ * @param assumedStart the start, if a leader with an empty log has taken it from the oldest object and knows of no order
+ *     for it; otherwise 0
  */
 public record Manifest(
         int version,
@@ -40,7 +42,8 @@ public record Manifest(
         List<RemoteSegment> segments,
         List<SetAside> setAside,
         boolean releasing,
-        @Added("0") int era) {
+        @Added("0") int era,
+        @Added("0") long assumedStart) {
 
     public static final int VERSION = 1;
 
@@ -82,6 +85,7 @@ public record Manifest(
                 segments,
                 setAside,
                 releasing,
+                0,
                 0);
     }
 
@@ -171,6 +175,11 @@ public record Manifest(
         return with(copy -> copy.era = value);
     }
 
+    /** Has no effect on a manifest with another start, and ends when the start changes. */
+    public Manifest withAssumedStart(long offset) {
+        return with(copy -> copy.assumedStart = offset);
+    }
+
     private Manifest with(Consumer<Copy> change) {
         var copy = new Copy();
         change.accept(copy);
@@ -190,6 +199,7 @@ public record Manifest(
         List<SetAside> setAside = setAside();
         boolean releasing = releasing();
         int era = era();
+        long assumedStart = assumedStart();
 
         Manifest toManifest() {
             return new Manifest(
@@ -205,7 +215,8 @@ public record Manifest(
                     segments,
                     setAside,
                     releasing,
-                    era);
+                    era,
+                    assumedStart == startOffset ? assumedStart : 0);
         }
     }
 

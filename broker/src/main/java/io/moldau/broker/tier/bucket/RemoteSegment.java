@@ -3,6 +3,7 @@ package io.moldau.broker.tier.bucket;
 import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.log.segment.SegmentFiles;
 import java.util.List;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -60,6 +61,14 @@ public record RemoteSegment(
         List<Long> all = contents.stream().map(RemoteSegment::checksumOf).toList();
         return new RemoteSegment(
                 name, baseOffset, endOffset, sizeInBytes, maxTimestampMs, lastAppendMs, crc32c, aborted, all);
+    }
+
+    /** With an index of so many aborted transactions; for a segment that has checksums, and no such index. */
+    public RemoteSegment withAborted(int count, byte[] index) {
+        List<Long> all =
+                Stream.concat(checksums.stream(), Stream.of(checksumOf(index))).toList();
+        return new RemoteSegment(
+                name, baseOffset, endOffset, sizeInBytes, maxTimestampMs, lastAppendMs, crc32c, count, all);
     }
 
     /** Whether these bytes have the checksum of the object with one of the {@link #smallSuffixes}, or it has none. */

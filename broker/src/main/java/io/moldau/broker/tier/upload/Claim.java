@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.LogTier;
 import io.moldau.broker.log.segment.OffsetRange;
+import io.moldau.broker.partition.Continuity;
 import io.moldau.broker.tier.Duty;
 import io.moldau.broker.tier.ManifestKeeper;
 import io.moldau.broker.tier.TieredReplica;
@@ -134,6 +135,7 @@ final class Claim implements Duty {
                     || manifests.obstacle() != null
                     || (!isAdopted
                             && !mayHaveAdoptedStart(found)
+                            && !hasLostHead(found)
                             && !mayShareEpochs(found)
                             && commonEnd(found) >= found.endOffset());
             CompletableFuture<?> agreed = found == null || agrees
@@ -151,7 +153,12 @@ final class Claim implements Duty {
     /** Also raises the log's start to what a former leader has deleted. */
     private long commonEnd(Manifest found) {
         long common = Lineage.commonEnd(log, found);
-        if (replica.partition().continuity().isAdopted() && common <= found.startOffset()) {
+        Continuity continuity = replica.partition().continuity();
+        // A follower has got every order from its leader, so an earlier start is that of an adopted log.
+        boolean copiesAdopted = log.config().isUnconfirmed()
+                && !continuity.leadsFromDisk()
+                && log.logStartOffset() < found.startOffset();
+        if ((continuity.isAdopted() || copiesAdopted) && common <= found.startOffset()) {
             // The manifest's start belongs to the replaced history.
             common = Math.max(
                     log.logStartOffset(), Lineage.heldFrom(found, log.epochs().entries(), log.localStartOffset()));
@@ -204,6 +211,9 @@ final class Claim implements Duty {
     }
 
     private CompletableFuture<Manifest> agree(Manifest found) {
+        if (hasLostHead(found)) {
+            return agree(found, -1);
+        }
         Supplier<CompletableFuture<Manifest>> compared = () -> (manifests.isUncompared(found) || mayShareEpochs(found)
                         ? comparedEnd(found)
                         : completedFuture(commonEnd(found)))
@@ -232,7 +242,14 @@ final class Claim implements Duty {
 
     /** Whether the log may be the copy of an adopted one, whose leader has failed before it could change the manifest. */
     private boolean mayHaveAdoptedStart(Manifest found) {
-        return log.config().isUnconfirmed() && log.orderedStartOffset() > found.startOffset() && startsElsewhere(found);
+        return log.config().isUnconfirmed()
+                && (log.orderedStartOffset() > found.startOffset() || log.logStartOffset() < found.startOffset())
+                && startsElsewhere(found);
+    }
+
+    /** Whether the disk has records whose objects were lost with an earlier manifest. */
+    private boolean hasLostHead(Manifest found) {
+        return log.localStartOffset() < Math.min(found.assumedStart(), log.endOffset());
     }
 
     /** Whether the log may have other records than the bucket in the same leader epoch, which checksums would show. */
@@ -322,6 +339,7 @@ final class Claim implements Duty {
 
     private CompletableFuture<Manifest> revive(Manifest found, long common, Manifest.SetAside own) {
         long border = own.page().baseOffset();
+        boolean isOriginal = replica.ports().writer().isOriginal();
         RemotePartition objects = replica.objects();
         return objects.allSegments(found)
                 .thenCompose(all -> objects.segmentsOf(own.page()).thenCompose(revived -> {
@@ -329,14 +347,15 @@ final class Claim implements Duty {
                     long start = Math.max(found.startOffset(), log.logStartOffset());
                     List<RemoteSegment> others = all.subList(kept.size(), all.size());
                     if (border <= log.logStartOffset()) {
-                        // The start of an adopted log is no order for the records that it replaces.
-                        others = replica.partition().continuity().isAdopted() ? all : others;
+                        // The start of an adopted log, or a copy's, is no order for the records that it replaces.
+                        others = replica.partition().continuity().isAdopted() || !isOriginal ? all : others;
                         kept.clear();
                     }
                     if ((kept.isEmpty() ? start : kept.get(kept.size() - 1).endOffset()) < border) {
                         return lacks(common);
                     }
                     long unchangedEnd = kept.isEmpty() ? -1 : border;
+                    long listedStart = kept.isEmpty() ? Lineage.startOf(own) : found.startOffset();
                     kept.addAll(revived);
                     List<Manifest.SetAside> rest = found.setAside().stream()
                             .filter(each -> !each.equals(own))
@@ -345,7 +364,7 @@ final class Claim implements Duty {
                     return setAside(found.withSetAside(rest), others, common)
                             .thenCompose(next -> manifests.write(listing(next, kept, unchangedEnd)
                                     .withOffsets(
-                                            Math.min(start, log.logStartOffset()),
+                                            Math.min(isOriginal ? start : listedStart, log.logStartOffset()),
                                             own.page().endOffset(),
                                             own.epochs())))
                             .thenCompose(written -> agree(written, reach(own)));

@@ -6,15 +6,13 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.checkpoint.EpochStart;
-import io.moldau.broker.log.segment.AbortedTransaction;
-import io.moldau.broker.log.segment.CorruptSegmentException;
 import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.log.segment.SegmentFiles;
-import io.moldau.broker.log.segment.TransactionIndex;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionState;
 import io.moldau.broker.partition.Role;
 import io.moldau.broker.tier.ManifestKeeper;
+import io.moldau.broker.tier.SoleWriter;
 import io.moldau.broker.tier.TieredReplica;
 import io.moldau.broker.tier.bucket.Bucket;
 import io.moldau.broker.tier.bucket.BucketJson;
@@ -25,9 +23,7 @@ import io.moldau.broker.tier.bucket.ObjectStore;
 import io.moldau.broker.tier.bucket.RemotePartition;
 import io.moldau.broker.tier.bucket.RemoteSegment;
 import io.moldau.broker.tier.bucket.TopicFile;
-import java.io.EOFException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -54,14 +50,18 @@ public final class Salvage {
     private final Log log;
     private final Manifest basis;
     private final boolean releases;
+    private final UnlistedSegments unlisted;
     private final List<History> pieces = new ArrayList<>();
     private Map<String, ObjectStore.Entry> present = Map.of();
 
-    /** The names of the segments in the pages of later manifests. Each stray has such a page. */
+    /** The names of the segments in the pages of later manifests, or within a lost stray. Each stray has such a page. */
     private final Set<String> maybeStrays = new HashSet<>();
 
     /** Whether an object belongs to a later manifest. */
     private boolean isOld;
+
+    /** The objects with records that no disk may have, and that a former leader may still delete as a failed upload. */
+    private final Set<String> undecided = new HashSet<>();
 
     private Salvage(TieredReplica replica, @Nullable Manifest found, boolean releases) {
         this.releases = releases;
@@ -69,6 +69,7 @@ public final class Salvage {
         this.objects = replica.objects();
         this.log = replica.log();
         this.basis = found == null ? Manifest.empty(replica.ports().clusterId(), 0) : found;
+        this.unlisted = new UnlistedSegments(replica, basis);
     }
 
     /**
@@ -108,8 +109,17 @@ public final class Salvage {
         return objects.list(object -> {
                     lostPages.remove(objects.nameOf(object));
                     isOld |= wasListedLater(objects.nameOf(object));
+                    if (reachesBeyondLog(object)) {
+                        undecided.add(objects.nameOf(object));
+                    }
                 })
-                .thenCompose(listed -> isOld || !lostPages.isEmpty() ? isOwnTopic() : completedFuture(false))
+                .thenCompose(listed -> {
+                    if (isOld) {
+                        undecided.clear();
+                    }
+                    isOld |= !undecided.isEmpty();
+                    return isOld || !lostPages.isEmpty() ? isOwnTopic() : completedFuture(false);
+                })
                 .thenCompose(needed -> needed ? objects.manifest().thenCompose(this::replace) : completedFuture(false));
     }
 
@@ -134,6 +144,25 @@ public final class Salvage {
                 : partition.role() instanceof Role.Leader leader ? leader.replicas() : List.of();
         return replicas.size() == 1
                 && (base >= log.endOffset() || partition.continuity().isUnchecked());
+    }
+
+    /** Whether an upload for the very next generation has more than the log, and is not that of a later leader. */
+    private boolean reachesBeyondLog(ObjectStore.Entry object) {
+        String name = objects.nameOf(object);
+        long base = ObjectNames.baseOffsetOf(name);
+        PartitionState awaited = replica.partition().awaitedLeadership();
+        int epoch =
+                awaited != null ? awaited.leaderEpoch() : replica.manifests().leaderEpoch();
+        if (replica.hasEnded()
+                || base < log.localStartOffset()
+                || ObjectNames.generationOf(name) != basis.generation() + 1
+                || basis.leaderEpoch() > epoch) {
+            return false;
+        }
+        return base >= log.endOffset()
+                || replica.partition().continuity().isUnchecked()
+                || log.integrity().quarantine().isDamaged(OffsetRange.ALL.from(base))
+                || new LocalBytes(replica, new OffsetRange(base, log.endOffset())).size() < object.sizeInBytes();
     }
 
     private CompletableFuture<Boolean> isOwnTopic() {
@@ -187,7 +216,8 @@ public final class Salvage {
                     aside.forEach(each -> unknown.remove(each.name() + SegmentFiles.LOG));
                     CompletableFuture<?> last = completedFuture(true);
                     for (String name : unknown) {
-                        last = last.thenCompose(before -> describe(name)).thenAccept(pieces::add);
+                        last = last.thenCompose(before -> unlisted.describe(name, present, pieces))
+                                .thenAccept(this::add);
                     }
                     for (String name : present.keySet()) {
                         if (ObjectNames.isPage(name) && !ObjectNames.isDecidedBy(basis, name)) {
@@ -199,55 +229,38 @@ public final class Salvage {
                 });
     }
 
-    private CompletableFuture<History> describe(String name) {
-        ObjectStore.Entry object = requireNonNull(present.get(name));
-        String stem = name.substring(0, name.length() - SegmentFiles.LOG.length());
-        var disk = new DiskWork(replica);
-        return disk.withDownload(object.key(), Math.max(1, object.sizeInBytes()), file -> {
-                    var scan = new SegmentScan(
-                            file,
-                            0,
-                            object.sizeInBytes(),
-                            OffsetRange.ALL.from(ObjectNames.baseOffsetOf(name)),
-                            batch -> false,
-                            null);
-                    return disk.repeat(scan::step).thenApply(scanned -> scan);
-                })
-                .exceptionallyCompose(error -> failedFuture(
-                        error.getCause() instanceof CorruptSegmentException || error.getCause() instanceof EOFException
-                                ? damage(object.key())
-                                : error))
-                .thenCompose(scan -> abortedIn(stem + SegmentFiles.TXN_INDEX)
-                        .thenCompose(aborted -> withChecksums(scan.describe(stem, object.modifiedMs(), aborted), scan))
-                        .thenApply(segment -> new History(List.of(segment), scan.epochs())));
-    }
-
-    private static LostRecordsException damage(String key) {
-        return new LostRecordsException("the manifest is not rebuilt while the damaged " + key + " is in the bucket");
-    }
-
-    private CompletableFuture<Integer> abortedIn(String name) {
-        return !present.containsKey(name)
-                ? completedFuture(0)
-                : objects.read(objects.key(name)).thenCompose(bytes -> {
-                    List<AbortedTransaction> all = TransactionIndex.parse(ByteBuffer.wrap(bytes));
-                    return all == null ? failedFuture(damage(objects.key(name))) : completedFuture(all.size());
-                });
-    }
-
-    private CompletableFuture<RemoteSegment> withChecksums(RemoteSegment segment, SegmentScan scan) {
-        List<byte[]> small = new ArrayList<>(List.of(scan.offsetIndex(), scan.timeIndex()));
-        CompletableFuture<?> last = completedFuture(true);
-        for (String suffix : segment.smallSuffixes()
-                .subList(small.size(), segment.smallSuffixes().size())) {
-            last = last.thenCompose(before -> objects.readIfIntact(segment, suffix))
-                    .thenAccept(found -> small.add(found.orElse(new byte[0])));
+    private void add(History piece) {
+        pieces.add(piece);
+        RemoteSegment segment = piece.segments().get(0);
+        if (basis.setAside().stream()
+                .map(Manifest.SetAside::page)
+                .anyMatch(page -> !present.containsKey(page.name())
+                        && new OffsetRange(page.baseOffset(), page.endOffset()).contains(segment.offsets()))) {
+            maybeStrays.add(segment.name());
         }
-        return last.thenApply(read -> segment.withChecksumsOf(small));
     }
 
+    /** What a copy of the cluster has deleted is no order, and this cluster may be that copy. */
     private long orderedStart() {
-        return Math.max(basis.startOffset(), log.orderedStartOffset());
+        long lowest = pieces.stream().mapToLong(History::baseOffset).min().orElse(basis.startOffset());
+        long own = log.orderedStartOffset();
+        return Math.max(
+                log.endOffset() > 0 && replica.manifests().isOverruled(basis)
+                        ? Math.min(basis.startOffset(), lowest)
+                        : basis.startOffset(),
+                replica.ports().writer().isOriginal() ? own : Math.min(own, lowest));
+    }
+
+    /**
+     * A copy may have written the objects of a lost manifest, so an operator's choice of the disks applies to them. It
+     * does not apply to a log that may have lost records since.
+     */
+    private int era() {
+        return basis.generation() == 0
+                        && replica.ports().writer().disksWin()
+                        && !replica.partition().continuity().insists()
+                ? SoleWriter.FIRST_ERA
+                : basis.era();
     }
 
     /** The pieces that are no part of the partition, and that no order covers: the start does not apply to strays. */
@@ -314,9 +327,12 @@ public final class Salvage {
         Manifest next = basis.withGeneration(present.keySet().stream()
                         .mapToLong(ObjectNames::generationOf)
                         .reduce(basis.generation(), Math::max))
-                .withOffsets(start, end, main == null ? List.of() : main.epochs());
+                .withOffsets(start, end, main == null ? List.of() : main.epochs())
+                .withAssumedStart(log.endOffset() == 0 && start > ordered ? start : basis.assumedStart())
+                .withEra(era());
         histories.remove(main);
-        return listing(next, main == null ? List.of() : main.segments(), histories)
+        return (main == null ? completedFuture(List.<RemoteSegment>of()) : unlisted.complete(main, undecided))
+                .thenCompose(segments -> listing(next, segments, histories))
                 .thenCompose(whole -> objects.bucket()
                         .call(store -> store.putIf(
                                 objects.key(RemotePartition.MANIFEST),
@@ -344,11 +360,12 @@ public final class Salvage {
             last = last.thenCompose(before -> putPage(next, some)).thenAccept(pages::add);
         }
         for (History other : others) {
-            // What the leader has on its disk is uploaded again.
+            // What the leader has on its disk is uploaded again. The disk of a copy is of no use to the original.
             last = last.thenCompose(before -> LocalBytes.hasAll(replica, other.segments()))
-                    .thenCompose(isLocal -> isLocal
+                    .thenCompose(isLocal -> isLocal && replica.ports().writer().isOriginal()
                             ? completedFuture(null)
-                            : putPage(next, other.segments())
+                            : unlisted.complete(other, undecided)
+                                    .thenCompose(whole -> putPage(next, whole))
                                     .thenAccept(page -> aside.add(new Manifest.SetAside(
                                             replica.ports().clock().wallMs(), other.epochs(), page))));
         }

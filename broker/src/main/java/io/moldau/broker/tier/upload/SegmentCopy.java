@@ -250,17 +250,20 @@ final class SegmentCopy {
                 .thenCompose(stored -> stored.isPresent()
                         ? completedFuture(stored)
                         : disk.inDirectory(() -> Optional.ofNullable(localSnapshot(offset))))
-                .thenApply(snapshot -> {
-                    var producers = new ProducerStates(context.services().maxProducers());
-                    try {
-                        if (snapshot.isPresent()) {
-                            producers.restore(ByteBuffer.wrap(snapshot.get()));
-                        }
-                    } catch (CorruptSnapshotException e) {
-                        producers.clear();
-                    }
-                    return producers;
-                });
+                .thenApply(snapshot -> producersOf(snapshot.map(ByteBuffer::wrap), context));
+    }
+
+    /** No producer is known if the snapshot is missing or damaged. */
+    static ProducerStates producersOf(Optional<ByteBuffer> snapshot, LogContext context) {
+        var producers = new ProducerStates(context.services().maxProducers());
+        try {
+            if (snapshot.isPresent()) {
+                producers.restore(snapshot.get());
+            }
+        } catch (CorruptSnapshotException e) {
+            producers.clear();
+        }
+        return producers;
     }
 
     private CompletableFuture<SegmentScan> scan(DiskFile file, Source source, @Nullable ProducerStates producers) {

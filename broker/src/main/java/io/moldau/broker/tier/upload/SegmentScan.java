@@ -4,6 +4,7 @@ import io.moldau.broker.log.checkpoint.EpochStart;
 import io.moldau.broker.log.disk.DiskFile;
 import io.moldau.broker.log.index.TimeIndex;
 import io.moldau.broker.log.producer.ProducerStates;
+import io.moldau.broker.log.segment.AbortedTransaction;
 import io.moldau.broker.log.segment.BatchChecksum;
 import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.log.segment.CorruptSegmentException;
@@ -44,6 +45,7 @@ final class SegmentScan {
     private final ByteArrayOutputStream offsetIndex = new ByteArrayOutputStream();
     private final ByteArrayOutputStream timeIndex = new ByteArrayOutputStream();
     private final List<EpochStart> epochs = new ArrayList<>();
+    private final List<AbortedTransaction> abortedTransactions = new ArrayList<>();
     private long baseOffset;
     private long nextOffset;
     private int sizeInBytes;
@@ -127,8 +129,9 @@ final class SegmentScan {
                     .array());
             indexTime();
         }
-        if (producers != null) {
-            producers.appended(batch);
+        AbortedTransaction ended = producers == null ? null : producers.appended(batch);
+        if (ended != null) {
+            abortedTransactions.add(ended);
         }
         History.note(epochs, batch.partitionLeaderEpoch(), batch.baseOffset());
         sizeInBytes += cursor.sizeInBytes();
@@ -178,6 +181,11 @@ final class SegmentScan {
     /** The leader epochs of the batches. */
     List<EpochStart> epochs() {
         return epochs;
+    }
+
+    /** The transactions that the batches abort; none for a scan without producers. */
+    List<AbortedTransaction> aborted() {
+        return abortedTransactions;
     }
 
     byte[] offsetIndex() {

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.log.Batches;
 import io.moldau.broker.log.Log;
+import io.moldau.broker.tier.bucket.BucketJson;
+import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.RemoteSegment;
 import io.moldau.protocol.record.ControlRecord;
 import io.moldau.sim.bucket.SimObjectStore;
@@ -215,13 +217,14 @@ class LostObjectsTest {
         other.assertNoOrphans();
     }
 
-    @Test
-    void aStrayBelowTheOrderedStartSurvivesALostManifest() {
+    @ParameterizedTest
+    @ValueSource(strings = {"manifest", "page-"})
+    void aStrayBelowTheOrderedStartSurvivesALostManifest(String part) {
         RemoteSegment stray = stray();
         other.segments(1, 2);
         other.run(log -> log.advanceLogStartOffset(4));
         timeline.advance(3 * PASS_MS);
-        bucket.remove(MANIFEST);
+        lose(part);
 
         other.lead(2);
         timeline.advance(3 * PASS_MS);
@@ -238,5 +241,145 @@ class LostObjectsTest {
         other.release();
 
         assertIsSetAside(stray);
+    }
+
+    private void salvage(TieredBroker broker) {
+        var rebuilt = broker.replica().submit(() -> Salvage.read(broker.replica()));
+        timeline.advance(PASS_MS);
+        assertThat(rebuilt).isCompleted();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void anUnlistedSegmentThatTheLeaderLacksOutlivesItsUploader(int end) {
+        leader.segments(2);
+        byte[] old = bucket.bytes(MANIFEST);
+        leader.segments(2);
+        String unlisted = leader.remoteSegments().get(1).name();
+        leader.follow(1);
+        bucket.put(MANIFEST, old);
+        other.copy(leader, end);
+
+        other.lead(1);
+        timeline.advance(3 * PASS_MS);
+        lose(unlisted);
+
+        assertThat(other.manifest().setAside())
+                .flatMap(each -> other.segmentsOf(each.page()))
+                .map(each -> other.object(each, ".log"))
+                .containsExactly(leader.local(2, 4));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".txnindex", "00-g2-", "01-g3-", "02-g4-"})
+    void indexesOfTransactionsThatAreLostWithTheManifestAreRebuilt(String part) {
+        for (int sequence = 0; sequence < 2; sequence++) {
+            leader.append(Batches.inTransaction(1, 7, 0, sequence));
+            leader.roll();
+        }
+        leader.append(Batches.marker(ControlRecord.Type.ABORT, 7, 0, 1));
+        leader.segments(1, 2);
+        timeline.advance(3 * PASS_MS);
+        List<RemoteSegment> before = leader.follow(1).remoteSegments();
+        assertThat(bucket.keys(DIRECTORY))
+                .filteredOn(key -> key.contains(part) && key.endsWith(".txnindex"))
+                .isNotEmpty()
+                .allSatisfy(bucket::remove);
+        bucket.remove(MANIFEST);
+
+        salvage(other);
+
+        assertThat(other.remoteSegments())
+                .usingRecursiveFieldByFieldElementComparatorIgnoringFields("lastAppendMs")
+                .isEqualTo(before);
+        other.assertNoOrphans();
+    }
+
+    @Test
+    void aMarkerThatOnlyTheDiskHasRebuildsAnIndexOfTransactions() {
+        leader.append(Batches.inTransaction(1, 7, 0, 0));
+        leader.roll();
+        leader.append(Batches.marker(ControlRecord.Type.ABORT, 7, 0, 1));
+        offload(leader);
+        byte[] index = leader.object(leader.remoteSegments().get(0), ".txnindex");
+        lose(".txnindex");
+        bucket.remove(MANIFEST);
+
+        salvage(leader);
+
+        assertThat(leader.remoteSegments().get(0).aborted()).isOne();
+        assertThat(leader.object(leader.remoteSegments().get(0), ".txnindex")).isEqualTo(index);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theOrdersOfAMovedClusterDropNothingFromARebuiltManifest(boolean hasGap) {
+        leader.segments(2, 2, 2);
+        offload(leader);
+        RemoteSegment first = leader.remoteSegments().get(0);
+        leader.isOriginal = false;
+        leader.run(log -> log.advanceLogStartOffset(4));
+        if (hasGap) {
+            lose(leader.remoteSegments().get(1).name());
+        }
+        bucket.remove(MANIFEST);
+
+        leader.lead(1);
+        timeline.advance(3 * PASS_MS);
+
+        assertThat(leader.manifest().setAside()).hasSize(hasGap ? 1 : 0);
+        assertThat(
+                        hasGap
+                                ? leader.segmentsOf(
+                                        leader.manifest().setAside().get(0).page())
+                                : leader.remoteSegments())
+                .map(RemoteSegment::name)
+                .contains(first.name());
+    }
+
+    @Test
+    void theStartOfAnOverruledManifestIsNoOrder() {
+        leader.segments(2, 2);
+        Manifest old = leader.manifest();
+        leader.segments(2, 2);
+        offload(leader);
+        bucket.put(
+                MANIFEST,
+                BucketJson.write(old.withOffsets(2, 4, old.epochs())
+                        .withSegments(List.of(), old.segments().subList(1, 2))));
+
+        leader.era++;
+        timeline.advance(3 * PASS_MS);
+
+        assertThat(leader.remoteOffsets()).containsExactly("0-2", "2-4", "4-6", "6-8");
+    }
+
+    @Test
+    void aManifestThatIsRebuiltAfterAContestIsOverruled() {
+        leader.segments(2, 2);
+        leader.follow(1);
+        other.copy(leader, 2);
+        bucket.remove(MANIFEST);
+        other.era++;
+
+        salvage(other);
+
+        assertThat(other.replica().manifests().isOverruled(other.manifest())).isTrue();
+    }
+
+    @Test
+    void aLeaderKeepsItsRecordsBelowARebuiltStart() {
+        leader.segments(2, 2);
+        byte[] all = leader.follow(1).local(0, 4);
+        lose(leader.remoteSegments().get(0).name());
+        bucket.remove(MANIFEST);
+        salvage(other);
+        assertThat(bucket.bytes(MANIFEST)).asString().contains("\"assumedStart\":2");
+
+        leader.lead(2);
+        timeline.advance(3 * PASS_MS);
+
+        assertThat(leader.ask(Log::logStartOffset)).isZero();
+        assertThat(leader.remote()).isEqualTo(all);
     }
 }

@@ -11,6 +11,7 @@ import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.partition.PartitionFixture;
+import io.moldau.broker.tier.SoleWriter;
 import io.moldau.broker.tier.TierPorts;
 import io.moldau.broker.tier.TierShard;
 import io.moldau.broker.tier.TieredReplica;
@@ -40,6 +41,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -64,6 +66,10 @@ final class TieredBroker {
             "remote.log.manager.task.retry.backoff.max.ms",
             "1000"));
     boolean inForce = true;
+    boolean isOriginal = true;
+
+    /** A later one than the first stands for {@code moldau remote own}. */
+    int era = SoleWriter.FIRST_ERA;
 
     private final Map<String, String> topicKeys = new HashMap<>();
     private final int id;
@@ -89,7 +95,8 @@ final class TieredBroker {
                 timeline.clock(),
                 new SplittableRandom(id),
                 new Jobs(id, loop, timeline.clock()),
-                new Alarms());
+                new Alarms(),
+                new Writer());
         var duties = new UploadDuties(new UploadTurns(loop, ports.clock(), ports.config()), UploadMeter.NONE);
         shard = new TierShard(ports, loop, duties::of);
         partitions.observer = shard;
@@ -261,5 +268,42 @@ final class TieredBroker {
                 .forEach(each -> listed.addAll(replica().objects().keysOf(each)));
         assertThat(bucket.keys(DIRECTORY)).containsExactlyInAnyOrderElementsOf(listed);
         assertThat(bucket.unfinished()).isEmpty();
+    }
+
+    private final class Writer implements SoleWriter {
+        @Override
+        public CompletableFuture<Boolean> checked() {
+            return UNRIVALLED.checked();
+        }
+
+        @Override
+        public boolean hasRenewedSince(long sinceMs) {
+            return true;
+        }
+
+        @Override
+        public boolean isOriginal() {
+            return isOriginal;
+        }
+
+        @Override
+        public boolean mayDeleteTopic(long orderedMs) {
+            return isOriginal;
+        }
+
+        @Override
+        public int era() {
+            return era;
+        }
+
+        @Override
+        public boolean disksWin() {
+            return era > FIRST_ERA;
+        }
+
+        @Override
+        public int takeOvers() {
+            return 0;
+        }
     }
 }
