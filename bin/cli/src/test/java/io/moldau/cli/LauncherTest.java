@@ -78,6 +78,28 @@ class LauncherTest {
     }
 
     @Test
+    void aLauncherStartsWithoutTheCacheThatAnotherIsRecording() throws IOException, InterruptedException {
+        installRecordingJava("25");
+        Path java = home.resolve("jdk/bin/java");
+        Files.writeString(java, Files.readString(java) + """
+                case $* in *rehearse) [ -e second ] || bin/moldau --help >second 2>&1 ;; esac
+                """);
+
+        assertThat(run(Map.of(), "bin/moldau", "--help")).contains(RECORDING);
+        assertThat(home.resolve("second")).isEmptyFile();
+    }
+
+    @Test
+    void aLauncherThatWasKilledWhileRecordingHindersNoOther() throws IOException, InterruptedException {
+        installRecordingJava("25");
+        Files.writeString(home.resolve("jdk/bin/java"), "#!/bin/sh\nkill -9 $PPID\n");
+        assertThat(run(Map.of(), "sh", "-c", "! bin/moldau --help")).contains(RECORDING);
+        installRecordingJava("25");
+
+        assertThat(run(Map.of(), "bin/moldau", "--help")).contains(RECORDING);
+    }
+
+    @Test
     void anOperatorsOwnClassSharingReplacesTheCache() throws IOException, InterruptedException {
         installRecordingJava("25");
         assertThat(run(Map.of("KAFKA_OPTS", "-Xshare:off"), "bin/moldau", "dev"))
