@@ -1,5 +1,6 @@
 package io.moldau.broker.tier.bucket;
 
+import java.net.URI;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
@@ -23,7 +24,23 @@ public record Site(int broker, String bucket, String address, String store, List
                 || recorded.stream().anyMatch(each -> each.broker == broker && changesSince(each) <= allowed);
     }
 
+    /** As with {@code moldau dev}: a copy of such a directory has its own bucket, so the ports say nothing. */
+    private boolean isSelfContained() {
+        if (!address.startsWith("localhost:") || !bucket.startsWith("file:///")) {
+            return false;
+        }
+        String path = URI.create(bucket.replace(" ", "%20")).getPath();
+        return logDirs.stream().map(Site::parent).allMatch(parent(path)::equals);
+    }
+
+    private static String parent(String path) {
+        return path.substring(0, path.lastIndexOf('/') + 1);
+    }
+
     private long changesSince(Site before) {
+        if (logDirs.equals(before.logDirs) && isSelfContained() && before.isSelfContained()) {
+            return 0;
+        }
         return Stream.of(
                         !address.equals(before.address),
                         !store.equals(before.store),

@@ -36,4 +36,20 @@ class SiteTest {
         assertThat(site.continues(List.of(FIRST))).isEqualTo(alone);
         assertThat(site.continues(List.of(FIRST, SECOND))).isEqualTo(ofTwo);
     }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "dev on other ports,     file:///a%20b/bucket, localhost, /a b/logs, true",
+        "a copy of its logs,     file:///a%20b/bucket, localhost, /a b/copy, false",
+        "maybe another machine,  file:///a%20b/bucket, one,       /a b/logs, false",
+        "a shared volume,        file:///mnt/bucket,   localhost, /a b/logs, false",
+        "a store on the network, s3://b/a%20b/bucket,  localhost, /a b/logs, false"
+    })
+    void onlyAClusterInOneDirectoryMayChangeItsPorts(
+            String name, String bucket, String host, String dir, boolean continues) {
+        var before = new Site(1, bucket, host + ":1", "voter at 1", List.of("/a b/logs"));
+        var site = new Site(1, bucket, host + ":2", "voter at 2", List.of(dir));
+
+        assertThat(site.continues(List.of(before, SECOND))).isEqualTo(continues);
+    }
 }
