@@ -111,8 +111,10 @@ final class QuorumGraph implements Part {
                         ports.clock(),
                         config.quorum().sessionTimeoutMs())
                 : quorum.store();
-        this.handler =
-                new QuorumSendHandler(quorum::receive, ports.controllerLoop(), config.authorizer(), () -> clusterId);
+        // The inter-broker listener may admit clients that the quorum's own keeps out.
+        String only = broker.settings().findString(QuorumListener.BOUND) == null ? null : bound.listener();
+        this.handler = new QuorumSendHandler(
+                quorum::receive, ports.controllerLoop(), config.authorizer(), () -> clusterId, only);
         this.provisional = new SocketServer(
                 config.network(),
                 ports.transport(),

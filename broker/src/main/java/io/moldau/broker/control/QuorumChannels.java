@@ -143,7 +143,7 @@ public final class QuorumChannels implements QuorumNetwork {
                     switch (error) {
                         case NONE -> "";
                         case CLUSTER_AUTHORIZATION_FAILED ->
-                            "it must be an inter-broker listener, with this broker in super.users";
+                            "it must be the moldau.quorum.listener or, without one, an inter-broker listener, with this broker in super.users";
                         case INCONSISTENT_CLUSTER_ID ->
                             "it belongs to another cluster, or to another quorum of this one";
                         default -> error.message();

@@ -9,8 +9,14 @@ import io.moldau.process.Limits;
 import io.moldau.process.MetadataProbe;
 import io.moldau.process.MoldauCommand;
 import io.moldau.process.Ports;
+import io.moldau.protocol.api.ApiKey;
+import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.security.TestAuthority;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -99,6 +105,7 @@ class ContainerClusterIT {
         start(List.of(1, 2, 3));
 
         assertThat(use("orders")).isEqualTo(1);
+        assertThat(sendToQuorum(port("INNER", 2))).isEqualTo(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
     }
 
     @Test
@@ -108,6 +115,7 @@ class ContainerClusterIT {
         common.put("controller.quorum.bootstrap.servers", each(controllers, id -> address("CONTROLLER", id)));
         start(List.of(1, 2, 3));
         use("before");
+        assertThat(sendToQuorum(port("INNER", 2))).isEqualTo(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
 
         JavaProcess voter = Objects.requireNonNull(nodes.get(1));
         voter.terminate(Limits.HANG);
@@ -182,6 +190,21 @@ class ContainerClusterIT {
                     .extracting(QuorumInfo.ReplicaState::replicaId)
                     .containsExactlyInAnyOrderElementsOf(controllers);
             return quorum.leaderId();
+        }
+    }
+
+    /** The answer to an empty message from a client without a login. */
+    private static ErrorCode sendToQuorum(int port) throws IOException {
+        try (Socket socket = new Socket("localhost", port)) {
+            socket.setSoTimeout((int) Limits.HANG.toMillis());
+            var out = new DataOutputStream(socket.getOutputStream());
+            out.writeInt(14); // size
+            out.writeShort(ApiKey.QUORUM_SEND.id());
+            out.write(new byte[9]); // version, correlation id, client id, tags
+            out.write(new byte[] {0, 1, 0}); // cluster id, message, tags
+            var in = new DataInputStream(socket.getInputStream());
+            in.skipNBytes(9); // size, correlation id, tags
+            return ErrorCode.of(in.readShort());
         }
     }
 

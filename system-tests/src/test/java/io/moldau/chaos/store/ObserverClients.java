@@ -146,7 +146,7 @@ final class ObserverClients implements AutoCloseable {
 
     private void listen(BrokerConfig config, Quorum quorum) {
         List<ApiHandler<?>> handlers =
-                List.of(new QuorumSendHandler(quorum::receive, loop, config.authorizer(), () -> null));
+                List.of(new QuorumSendHandler(quorum::receive, loop, config.authorizer(), () -> null, null));
         var dispatcher = new RequestDispatcher(handlers, () -> FinalizedFeatures.UNKNOWN, HEAP_BYTES);
         new SocketServer(config.network(), transport, loops.network(), SystemClock.INSTANCE, dispatcher, HEAP_BYTES)
                 .start(config.network().interBroker().stream().toList(), Map.of());

@@ -23,20 +23,24 @@ public final class QuorumSendHandler implements ApiHandler<QuorumSendRequest> {
     private final Loop loop;
     private final AuthorizerConfig authorizer;
     private final Supplier<@Nullable String> clusterId;
+    private final @Nullable String listener;
 
     /**
      * @param quorum receives the messages, on {@code loop}
      * @param clusterId null while it is unknown; any thread
+     * @param listener the only one that may carry the messages; null for each listener between brokers
      */
     public QuorumSendHandler(
             Function<byte[], ErrorCode> quorum,
             Loop loop,
             AuthorizerConfig authorizer,
-            Supplier<@Nullable String> clusterId) {
+            Supplier<@Nullable String> clusterId,
+            @Nullable String listener) {
         this.quorum = quorum;
         this.loop = loop;
         this.authorizer = authorizer;
         this.clusterId = clusterId;
+        this.listener = listener;
     }
 
     @Override
@@ -57,6 +61,9 @@ public final class QuorumSendHandler implements ApiHandler<QuorumSendRequest> {
 
     @Override
     public void handle(Request request, QuorumSendRequest message) {
+        if (listener != null && !listener.equals(request.listener())) {
+            throw new ApiException(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+        }
         if (authorizer.enabled()
                 && !authorizer
                         .superUsers()

@@ -36,7 +36,8 @@ class QuorumSendHandlerTest {
                 },
                 scheduler.loop("store"),
                 new AuthorizerConfig(true, Set.of("User:broker"), true),
-                () -> "ours");
+                () -> "ours",
+                null);
         ServedHandlers served = new ServedHandlers(scheduler, Identity.of(Principal.parse(principal)), handler);
 
         QuorumSendResponse response = served.ask(
@@ -55,7 +56,8 @@ class QuorumSendHandlerTest {
                 message -> ErrorCode.NONE,
                 store.loop("store"),
                 new AuthorizerConfig(false, Set.of(), true),
-                () -> null);
+                () -> null,
+                null);
         ServedHandlers served = new ServedHandlers(network, handler);
 
         served.ask(new QuorumSendRequest(null, new byte[10_000], null), 0, QuorumSendResponse.class);
