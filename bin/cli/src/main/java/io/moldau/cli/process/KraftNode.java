@@ -126,12 +126,12 @@ final class KraftNode {
                 name(settings.getOrDefault(INTER_BROKER, settings.getOrDefault(INTER_BROKER_PROTOCOL, PLAINTEXT)));
         String given = settings.get(QuorumListener.BOUND);
         dropController();
+        map(name);
         if (given == null
                 && protocol(name).equals(PLAINTEXT)
                 && protocol(between).equals(PLAINTEXT)) {
             return;
         }
-        map(name);
         if (given == null) {
             settings.put(QuorumListener.BOUND, name + "://" + hostOf(between, LISTENERS) + ":0");
             warnings.accept("the controllers call this broker on a further, free port with " + protocol(name)

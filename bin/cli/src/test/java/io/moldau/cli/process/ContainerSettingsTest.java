@@ -152,6 +152,15 @@ class ContainerSettingsTest {
     }
 
     @Test
+    void aBrokerAloneMapsTheControllersListenerAsTheVotersDo() {
+        set("KAFKA_PROCESS_ROLES=broker KAFKA_NODE_ID=4 KAFKA_LISTENERS=PLAINTEXT://:9092,BROKER://inner:9093");
+        set("KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=BROKER:PLAINTEXT,PLAINTEXT:PLAINTEXT");
+
+        assertThat(config().settings().written().get("listener.security.protocol.map"))
+                .endsWith(",CONTROLLER:PLAINTEXT");
+    }
+
+    @Test
     void aControllerAloneOnlyVotes() {
         set("KAFKA_PROCESS_ROLES=controller KAFKA_LISTENERS=CONTROLLER://:9094 KAFKA_DELETE_TOPIC_ENABLE=false");
 

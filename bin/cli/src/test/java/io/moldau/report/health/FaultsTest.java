@@ -543,6 +543,18 @@ class FaultsTest {
     }
 
     @Test
+    void eachBrokerHasItsOwnAddressInTheQuorum() {
+        DescribedCluster cluster = new DescribedCluster();
+        for (String key : List.of("moldau.quorum.listener", "moldau.quorum.advertised.listener")) {
+            cluster.set(1, key, "QUORUM://one:9093", ConfigSource.STATIC_BROKER_CONFIG);
+            cluster.set(2, key, "QUORUM://two:9093", ConfigSource.STATIC_BROKER_CONFIG);
+        }
+
+        assertThat(Check.examine(cluster.facts(), List.of(SetupCheck.DIFFERENT_SETTINGS)))
+                .isEmpty();
+    }
+
+    @Test
     void aMoveFromALeaderWithoutItsOldestRecordsNamesThatCause() {
         DescribedCluster cluster = new DescribedCluster();
         cluster.topic("orders", List.of(1, 2, 3), List.of(1, 2));

@@ -410,6 +410,8 @@ enum SetupCheck implements Check {
             "moldau.http.names",
             "moldau.http.port",
             "moldau.http.ssl.keystore.location",
+            "moldau.quorum.listener",
+            "moldau.quorum.advertised.listener",
             "zookeeper.connect",
             "zookeeper.client.cnxn.socket",
             "leader.replication.throttled.rate",
