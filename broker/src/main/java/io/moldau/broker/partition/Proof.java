@@ -129,7 +129,7 @@ final class Proof {
         }
         int epoch = log.epochs().epochFor(from);
         return epoch >= 0 && restartEpoch > epoch
-                ? "all in-sync replicas were killed, and the leader lacks the records from offset %d to %d: they were acknowledged only if its files were changed meanwhile"
+                ? "all in-sync replicas were killed, and the leader lacks the records from offset %d to %d: they were acknowledged with acks=all only if its files were changed meanwhile"
                         .formatted(from, log.endOffset() - 1)
                 : null;
     }
