@@ -1,8 +1,6 @@
 package io.moldau.sim;
 
 import io.moldau.broker.coordinator.group.GroupStatus;
-import io.moldau.protocol.message.ConsumerGroupDescribeResponse;
-import io.moldau.protocol.message.DescribeGroupsResponse;
 import io.moldau.protocol.runtime.Ordered;
 import io.moldau.sim.check.OwnerRules;
 import io.moldau.sim.client.Consumption;
@@ -55,7 +53,7 @@ final class MixedGroup {
                                 (log, shard) -> shard.describeAll().stream()
                                         .filter(status ->
                                                 status.description().groupId().equals(group))
-                                        .flatMap(MixedGroup::clientIds)
+                                        .flatMap(MixedGroup::membersOf)
                                         .collect(Collectors.toSet())));
     }
 
@@ -84,9 +82,11 @@ final class MixedGroup {
         });
     }
 
-    private static Stream<String> clientIds(GroupStatus group) {
+    private static Stream<OwnerRules.Member> membersOf(GroupStatus group) {
         return group.consumer() == null
-                ? group.description().members().stream().map(DescribeGroupsResponse.DescribedGroupMember::clientId)
-                : group.consumer().members().stream().map(ConsumerGroupDescribeResponse.Member::clientId);
+                ? group.description().members().stream()
+                        .map(member -> new OwnerRules.Member(member.clientId(), member.memberId()))
+                : group.consumer().members().stream()
+                        .map(member -> new OwnerRules.Member(member.clientId(), member.memberId()));
     }
 }

@@ -7,6 +7,7 @@ import io.moldau.broker.coordinator.group.record.StoredGroups;
 import io.moldau.broker.log.Log;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,30 +18,40 @@ import java.util.stream.Stream;
 
 /** The rules of one group, of either type: a partition has one owner, and the log replays to what is in memory. */
 public final class OwnerRules {
-    private final String group;
-    private final Supplier<Optional<Set<String>>> members;
-    private final Map<TopicPartition, Set<String>> owners = new HashMap<>();
 
-    /** @param members the client ids of the members at the latest coordinator; empty while there is none */
-    public OwnerRules(String group, Supplier<Optional<Set<String>>> members) {
+    /** A client that joins under a new id may leave its former member behind, until that session ends. */
+    public record Member(String client, String id) {}
+
+    private final String group;
+    private final Supplier<Optional<Set<Member>>> members;
+    private final Map<TopicPartition, Set<String>> owners = new HashMap<>();
+    private final Map<String, List<Member>> membersAtAssignment = new HashMap<>();
+
+    /** @param members the members at the latest coordinator; empty while there is none */
+    public OwnerRules(String group, Supplier<Optional<Set<Member>>> members) {
         this.group = group;
         this.members = members;
     }
 
     /** A client that the coordinator has removed may still believe in its partitions, but cannot commit for them. */
     public void onAssigned(String client, Set<TopicPartition> partitions) {
+        Set<Member> live = members.get().orElse(Set.of());
+        membersAtAssignment.put(
+                client,
+                live.stream().filter(member -> member.client().equals(client)).toList());
         for (TopicPartition partition : partitions) {
             Set<String> clients = owners.computeIfAbsent(partition, any -> new TreeSet<>());
             clients.add(client);
-
-            if (clients.size() > 1) {
-                Set<String> live = members.get().orElse(Set.of());
-                if (live.contains(client)
-                        && clients.stream().filter(live::contains).count() > 1) {
-                    throw Rule.ONE_OWNER.broken("group " + group, partition + " has " + clients);
-                }
+            if (isMember(client, live)
+                    && clients.stream().filter(owner -> isMember(owner, live)).count() > 1) {
+                throw Rule.ONE_OWNER.broken("group " + group, partition + " has " + clients);
             }
         }
+    }
+
+    private boolean isMember(String client, Set<Member> live) {
+        return live.stream().anyMatch(member -> member.client().equals(client))
+                && live.containsAll(membersAtAssignment.getOrDefault(client, List.of()));
     }
 
     /** A client has given partitions up, or lost them. */
