@@ -356,6 +356,29 @@ class TierStrayStoriesTest {
     }
 
     @Test
+    void aCompleteReplicaFollowsAnOrderAfterAnUncleanElection() {
+        begin(2);
+        keepOnDisk();
+        write();
+        write();
+        BucketLog before = remote();
+        long start = before.manifest().endOffset() - 1;
+        world.broker(1).hold();
+        world.runFor(20_000);
+        world.broker(2).hold();
+        world.broker(1).start();
+        world.runFor(20_000);
+        commands.ask(admin -> admin.partitions().elect(List.of(before.partition()), true));
+        world.operator().deleteRecords(before.partition(), start);
+        world.runUntil(() -> remote().manifest().startOffset() == start, LIMIT_MS, "the deletion");
+
+        world.broker(2).start();
+        world.runFor(20_000);
+
+        assertThat(commands.strays()).isEmpty();
+    }
+
+    @Test
     void aFailoverRightAfterAnAdoptionKeepsAStartBeforeTheManifests() {
         begin(2);
         write();

@@ -20,6 +20,11 @@ public interface RemoteLog {
     /** Reads the end of the bucket's records; null if it has none. */
     CompletableFuture<@Nullable Tail> tail();
 
+    /** Reads the offset below which the bucket may have lost records without an order; any, if it has no manifest. */
+    default CompletableFuture<Long> assumedStart() {
+        return CompletableFuture.completedFuture(Long.MAX_VALUE);
+    }
+
     RemoteRecords records();
 
     /** The checks of its objects; null if it has none. */

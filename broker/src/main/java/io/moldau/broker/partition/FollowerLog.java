@@ -59,6 +59,9 @@ public final class FollowerLog {
     /** Whether the log has taken a response of its present leader. */
     private boolean hasAgreed;
 
+    /** The read of {@link RemoteLog#assumedStart} under the present leader, or null. */
+    private @Nullable CompletableFuture<Long> assumedStart;
+
     /** From the leader's last response. */
     private long leaderHighWatermark;
 
@@ -143,6 +146,7 @@ public final class FollowerLog {
         uncleanEpoch = wasInSync ? -1 : assigned.uncleanEpoch();
         restartEpoch = wasInSync ? -1 : assigned.restartEpoch();
         hasAgreed = false;
+        assumedStart = null;
         leaderStart.onNewLeader(wasInSync);
         if (log.epochs().latestEpoch() < 0) {
             truncateToHighWatermark();
@@ -169,7 +173,7 @@ public final class FollowerLog {
      *
      * @param leaderEpoch the epoch of that leader
      * @throws ApiException CORRUPT_MESSAGE if the first batch is damaged, OFFSET_OUT_OF_RANGE if it does not continue
-     *     this log, KAFKA_STORAGE_ERROR
+     *     this log, OFFSET_NOT_AVAILABLE while it asks the bucket, KAFKA_STORAGE_ERROR
      */
     public void take(LeaderFetchResult result, int leaderEpoch) {
         DivergingEpoch diverging = result.diverging();
@@ -178,7 +182,7 @@ public final class FollowerLog {
             return;
         }
         String objection = againstStart(result.orderedStartOffset());
-        if (objection != null) {
+        if (objection != null && (log.endOffset() < result.highWatermark() || bucketMayLackStart())) {
             onDiverged.accept(objection);
             return;
         }
@@ -192,6 +196,26 @@ public final class FollowerLog {
         hasAgreed = true;
         append(valid);
         adoptBounds(result);
+    }
+
+    /**
+     * A log that reaches the high watermark may have joined the ISR with its first fetch, so a mere suspicion must not
+     * empty it. Throws until the bucket has answered, and the fetcher tries again.
+     */
+    private boolean bucketMayLackStart() {
+        RemoteLog remote = log.tier().remote();
+        if (remote == null) {
+            return true;
+        }
+        if (assumedStart == null || assumedStart.isCompletedExceptionally()) {
+            assumedStart = remote.assumedStart();
+        }
+        long start = assumedStart.isCompletedExceptionally() ? -1 : assumedStart.getNow(-1L);
+        if (start < 0) {
+            throw new ApiException(
+                    ErrorCode.OFFSET_NOT_AVAILABLE, "the bucket has yet to confirm the start of the leader's log");
+        }
+        return start > log.localStartOffset();
     }
 
     /**

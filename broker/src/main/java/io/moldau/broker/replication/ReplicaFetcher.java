@@ -277,6 +277,9 @@ final class ReplicaFetcher {
             outOfRange.remove(replica);
         } else {
             fail(replica, refusal.error(), refusal.getMessage());
+            if (refusal.error() == ErrorCode.OFFSET_NOT_AVAILABLE) {
+                session.restart(); // within a session the leader does not repeat unchanged offsets
+            }
         }
     }
 

@@ -174,6 +174,13 @@ public final class TieredReplica implements RemoteLog {
                 });
     }
 
+    @Override
+    public CompletableFuture<Long> assumedStart() {
+        return objects.manifest()
+                .thenApply(stored ->
+                        stored == null ? Long.MAX_VALUE : stored.manifest().assumedStart());
+    }
+
     /** Why the bucket may have the records of a copy of this cluster; empty if it cannot. Completes on the loop. */
     CompletableFuture<Optional<String>> rival() {
         CompletableFuture<Optional<String>> answer = ports.writer()
