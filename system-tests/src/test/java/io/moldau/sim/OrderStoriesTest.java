@@ -357,7 +357,14 @@ class OrderStoriesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"removed", "old", "removed, and another release", "a start adopted by another release"})
+    @ValueSource(
+            strings = {
+                "removed",
+                "old",
+                "removed, and another release",
+                "a start adopted by another release",
+                "removed, and a start adopted by another release"
+            })
     void aLogFindsTheBucketsRecordsWhateverBecameOfItsTierFile(String mistake) {
         tiered("1");
         SimDisk.Copy old = first.disk().copy(DIRECTORY + TierFile.NAME);
@@ -379,6 +386,43 @@ class OrderStoriesTest {
         startAll();
         assertThat(objects()).isGreaterThanOrEqualTo(objects);
         assertWhole();
+    }
+
+    @Test
+    void aStartThatAnotherReleaseHasAdoptedIsNoOrderForALogThatHasNeverLeftRecordsToTheBucket() {
+        tiered("1000000");
+        long objects = objects();
+        stopAll();
+        long start = removeOldest(first, 2) + 1;
+        runOtherRelease(first);
+        first.disk().put(OffsetCheckpoint.LOG_START_OFFSETS, ("0\n1\norders 0 " + start + "\n").getBytes(UTF_8));
+        world.bucket().inject(BucketFault.FAILING);
+        startAll();
+        stopAll();
+        world.bucket().heal();
+
+        startAll();
+        stopAll();
+        startAll();
+
+        assertThat(objects()).isGreaterThanOrEqualTo(objects);
+        assertWhole();
+    }
+
+    @Test
+    void recordsThatAnEarlierReleaseHasDeletedFromATieredTopicStayDeleted() {
+        tiered("1000000");
+        deleteRecords(61);
+        world.runFor(2_000);
+        stopAll();
+        world.brokers()
+                .forEach(node ->
+                        node.disk().put(OffsetCheckpoint.LOG_START_OFFSETS, "0\n1\norders 0 61\n".getBytes(UTF_8)));
+
+        startAll();
+
+        assertQuietFrom(61);
+        untilAll(log -> log.orderedStartOffset() == 61, "the manifest's order");
     }
 
     @Test

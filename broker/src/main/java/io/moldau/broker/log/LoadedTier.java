@@ -2,6 +2,7 @@ package io.moldau.broker.log;
 
 import io.moldau.broker.log.checkpoint.LastShutdown;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
+import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
 import io.moldau.broker.log.checkpoint.TierFile;
 import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.disk.Disk;
@@ -9,6 +10,9 @@ import io.moldau.broker.log.disk.DiskFile;
 import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.log.segment.CorruptSegmentException;
 import io.moldau.broker.log.segment.SegmentFiles;
+import io.moldau.config.TopicConfig;
+import io.moldau.config.TopicTiering;
+import io.moldau.protocol.wire.Uuid;
 import java.io.IOException;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -45,6 +49,24 @@ final class LoadedTier {
         } catch (MalformedFileException e) {
             LOG.warn("{} counts as tiered from its checkpointed start on: {}", context.partition(), e.getMessage());
             return new LoadedTier(context, DAMAGED);
+        }
+    }
+
+    /**
+     * Ties the checkpointed start to the topic's id. One without an id may come from a release that does not know the
+     * bucket. If the topic may be tiered and no file can consent, it stays untied and is no order, until the manifest or
+     * the leader shows one.
+     */
+    void claimCheckpoint(@Nullable Uuid topicId, TopicConfig config) {
+        OffsetCheckpoint starts = context.dir().logStartOffsets();
+        if (topicId != null
+                && (file == null || file.equals(DAMAGED))
+                && checkpoint() > 0
+                && starts.ownerOf(context.partition()) == null
+                && (config.settings().isSet(TopicTiering.ENABLE) || config.isUnconfirmed())) {
+            starts.claimNext(context.partition(), topicId);
+        } else {
+            starts.claim(context.partition(), topicId);
         }
     }
 
@@ -121,7 +143,9 @@ final class LoadedTier {
      */
     long orderedStart() {
         long checkpoint = checkpoint();
-        if (file == null) {
+        if (context.dir().logStartOffsets().awaitsClaim(context.partition())) {
+            return 0;
+        } else if (file == null) {
             return checkpoint;
         }
         boolean lacksConsent = file.startOffset() < file.localOffset() && checkpoint >= file.localOffset();

@@ -113,9 +113,9 @@ public final class LogLoader {
      */
     public Log open(LogContext context, TopicConfig config, LastShutdown lastRun) throws IOException {
         Uuid topicId = shared(readTopicId(context));
-        context.dir().logStartOffsets().claim(context.partition(), topicId);
         var stale = new StaleFiles(context.disk(), context.directory(), recovery.cursor());
         LoadedTier tier = LoadedTier.read(context);
+        tier.claimCheckpoint(topicId, config);
         Set<String> files = stale.clear(trustedOffsets(context, lastRun).from(tier.localOffset()));
         tier.deleteUploaded(files, lastRun);
         return new Log(context, config, load(context, config, lastRun, new Found(files, stale, topicId, tier)));

@@ -33,6 +33,9 @@ public final class LogTier {
     /** The offset up to which that file leaves records to the bucket; 0 if it leaves none. */
     private long markedEnd;
 
+    /** Whether the next file needs the checkpoint written first: a start below the file's border counts as an order. */
+    private boolean lowersCheckpoint;
+
     private long uploadedEnd = UNKNOWN;
     private @Nullable Supplier<@Nullable RemoteLog> remote;
 
@@ -186,6 +189,9 @@ public final class LogTier {
     public CompletableFuture<Boolean> continueBelow(
             long bucketEnd, List<EpochStart> epochs, TopicConfig.Segments limits) {
         context.requireWritable();
+        // The checkpoint may have another release's start.
+        context.dir().logStartOffsets().set(context.partition(), state.ordered());
+        lowersCheckpoint = true;
         long first = state.head().firstStoredOffset();
         long border = Math.min(bucketEnd, first);
         if (first <= state.ordered()) {
@@ -286,9 +292,14 @@ public final class LogTier {
             done.complete(false);
             return;
         }
+        boolean needsCheckpoint = lowersCheckpoint;
+        lowersCheckpoint = false;
         context.inBackground(
                 "noting the remote records of",
                 () -> {
+                    if (needsCheckpoint) {
+                        context.dir().logStartOffsets().writeIfChanged();
+                    }
                     if (file == null) {
                         TierFile.delete(context.disk(), context.directory());
                     } else {

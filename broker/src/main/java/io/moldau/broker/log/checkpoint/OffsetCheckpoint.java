@@ -49,6 +49,9 @@ public final class OffsetCheckpoint {
     /** The topic ids of the logs that have {@link #claim claimed} their entries. */
     private final Map<TopicPartition, Uuid> owners = new ConcurrentHashMap<>();
 
+    /** The ids that entries get with their next offsets: see {@link #claimNext}. */
+    private final Map<TopicPartition, Uuid> nextOwners = new ConcurrentHashMap<>();
+
     /** Counts the entries that have come or gone, and the count that the file shows. */
     private final AtomicLong regroupings = new AtomicLong();
 
@@ -153,8 +156,19 @@ public final class OffsetCheckpoint {
         rewrite(partition);
     }
 
+    /** Like {@link #claim} for an entry without an id, but only from its next {@link #set} on. */
+    public void claimNext(TopicPartition partition, Uuid topicId) {
+        nextOwners.put(partition, topicId);
+    }
+
+    /** Whether an entry still has the offset that it had at {@link #claimNext}. Any thread. */
+    public boolean awaitsClaim(TopicPartition partition) {
+        return nextOwners.containsKey(partition);
+    }
+
     /** Unties an entry whose log gets another topic id, and returns whether it was tied. Threads as in {@link #claim}. */
     public boolean release(TopicPartition partition) {
+        nextOwners.remove(partition);
         boolean wasTied = owners.remove(partition) != null;
         rewrite(partition);
         return wasTied;
@@ -212,6 +226,9 @@ public final class OffsetCheckpoint {
             put(partition, offset);
             onChange(before == null);
         }
+        if (!nextOwners.isEmpty()) {
+            claim(partition, nextOwners.remove(partition));
+        }
     }
 
     private void put(TopicPartition partition, long offset) {
@@ -241,6 +258,7 @@ public final class OffsetCheckpoint {
             onChange(true);
         }
         owners.remove(partition);
+        nextOwners.remove(partition);
     }
 
     /** Removes the entries of all other partitions. Any thread. */
