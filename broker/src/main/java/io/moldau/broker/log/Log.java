@@ -407,6 +407,17 @@ public final class Log {
         return Boolean.TRUE.equals(reader.search((all, cursor) -> ProducerWindows.isExceeded(all, cursor, from)));
     }
 
+    /**
+     * The checksum of the batch that has the record before an offset. May wait for the disk.
+     *
+     * @return {@link LastChecksum#NONE} unless the disk has that batch, intact and as it was first appended
+     */
+    public long checksumBefore(long offset) {
+        return offset <= localStartOffset() || offset > endOffset()
+                ? LastChecksum.NONE
+                : Objects.requireNonNull(reader.search((all, cursor) -> LastChecksum.before(all, cursor, offset)));
+    }
+
     /** Divides offsets into ranges: see {@link SegmentRange#split}. May wait for the disk. */
     public List<SegmentRange> split(long startOffset, long endOffset, int rangeBytes, int maxRanges) {
         return Objects.requireNonNull(reader.search((segments, cursor) ->

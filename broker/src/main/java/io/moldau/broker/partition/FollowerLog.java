@@ -1,6 +1,7 @@
 package io.moldau.broker.partition;
 
 import io.moldau.broker.log.EpochEnd;
+import io.moldau.broker.log.LastChecksum;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.RemoteCopy;
 import io.moldau.broker.log.RemoteLog;
@@ -116,7 +117,32 @@ public final class FollowerLog {
     /** The position of the next fetch. */
     public ReplicaPosition position() {
         return new ReplicaPosition(
-                log.endOffset(), log.epochs().latestEpoch(), leaderStart.reported(log.logStartOffset()));
+                log.endOffset(),
+                log.epochs().latestEpoch(),
+                leaderStart.reported(log.logStartOffset()),
+                lastChecksum());
+    }
+
+    /**
+     * A restored store gives out leader epochs a second time, so that equal epochs do not show equal records. Its topics
+     * are unconfirmed; no other log pays for the read.
+     */
+    private long lastChecksum() {
+        if (hasAgreed || !log.config().isUnconfirmed()) {
+            return LastChecksum.NONE;
+        }
+        try {
+            return log.checksumBefore(log.endOffset());
+        } catch (ApiException e) {
+            // The failure has taken the directory offline, and must not stop the fetches of other logs.
+            return LastChecksum.NONE;
+        }
+    }
+
+    /** Sets the log aside: the leader has another batch than the one that {@link #position} names. */
+    public void onOtherHistory() {
+        onDiverged.accept(
+                "the leader has other records at offset " + (log.endOffset() - 1) + ", in the same leader epoch");
     }
 
     /** The log start offset that survives a crash: the leader answers DeleteRecords once every follower reports it. */

@@ -1,5 +1,6 @@
 package io.moldau.broker.partition;
 
+import io.moldau.broker.log.LastChecksum;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.runtime.Loop;
@@ -36,7 +37,7 @@ public interface LeaderLog {
                     header.lastOffset(),
                     header.partitionLeaderEpoch(),
                     header.crc(),
-                    header.isLegacy() || header.hasDeleteHorizon() || header.recordCount() <= header.lastOffsetDelta());
+                    LastChecksum.mayBeRewritten(header));
         }
     }
 

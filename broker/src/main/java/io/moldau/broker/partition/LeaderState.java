@@ -215,6 +215,7 @@ final class LeaderState {
         if (mismatch != null) {
             return mismatch;
         }
+        Reads.requireSameHistory(log, request);
         onFetch(replica, request.offset(), request.logStartOffset());
         advanceHighWatermark();
         completeDeletions();

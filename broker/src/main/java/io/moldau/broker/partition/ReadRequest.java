@@ -10,6 +10,7 @@ package io.moldau.broker.partition;
  * @param maxBytes the limit on the returned bytes
  * @param minOneBatch whether to return the first batch even if it is larger than {@code maxBytes} (KIP-74)
  * @param mayBlock whether to read records that the page cache may lack; if not, the result has a cold slice for them
+ * @param lastChecksum of a follower's last batch, or −1 if the epochs suffice to compare the logs
  */
 public record ReadRequest(
         Reader reader,
@@ -19,9 +20,32 @@ public record ReadRequest(
         long logStartOffset,
         int maxBytes,
         boolean minOneBatch,
-        boolean mayBlock) {
+        boolean mayBlock,
+        long lastChecksum) {
 
     private static final long UNKNOWN = -1;
+
+    /** A request without a checksum. */
+    public ReadRequest(
+            Reader reader,
+            long offset,
+            int currentLeaderEpoch,
+            int lastFetchedEpoch,
+            long logStartOffset,
+            int maxBytes,
+            boolean minOneBatch,
+            boolean mayBlock) {
+        this(
+                reader,
+                offset,
+                currentLeaderEpoch,
+                lastFetchedEpoch,
+                logStartOffset,
+                maxBytes,
+                minOneBatch,
+                mayBlock,
+                UNKNOWN);
+    }
 
     /** A request that may wait for the disk. */
     public ReadRequest(

@@ -1,6 +1,7 @@
 package io.moldau.broker.partition;
 
 import io.moldau.broker.log.EpochEnd;
+import io.moldau.broker.log.LastChecksum;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.TimestampedOffset;
 import io.moldau.broker.log.segment.ColdRead;
@@ -130,6 +131,20 @@ public final class Reads {
             return ReadResult.movedToBucket(log.highWatermark(), log.logStartOffset());
         }
         return null;
+    }
+
+    /**
+     * Compares a follower's last batch with this log's, if the request has its checksum.
+     *
+     * @throws ApiException INVALID_RECORD if they differ
+     */
+    static void requireSameHistory(Log log, ReadRequest request) {
+        if (request.lastChecksum() != LastChecksum.NONE) {
+            long own = log.checksumBefore(request.offset());
+            if (own != LastChecksum.NONE && own != request.lastChecksum()) {
+                throw new ApiException(ErrorCode.INVALID_RECORD);
+            }
+        }
     }
 
     /** Compares the reader's last epoch with those of this log (KIP-595). */

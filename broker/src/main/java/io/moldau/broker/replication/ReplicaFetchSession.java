@@ -183,6 +183,7 @@ final class ReplicaFetchSession {
                             .currentLeaderEpoch(replica.leaderEpoch())
                             .fetchOffset(position.endOffset())
                             .lastFetchedEpoch(replica.comparesEpochs() ? position.lastEpoch() : NO_EPOCH)
+                            .lastChecksum(position.lastChecksum())
                             .logStartOffset(replica.log().durableStartOffset())
                             .partitionMaxBytes(ports.config().fetchMaxBytes())
                             .build());

@@ -240,6 +240,8 @@ final class ReplicaFetcher {
             replica.log().onLeaderStart(data.logStartOffset(), data.orderedStartOffset());
             session.remove(replica);
             tails.require(replica, data.logStartOffset());
+        } else if (error == ErrorCode.INVALID_RECORD && replica.log().position().lastChecksum() >= 0) {
+            replica.log().onOtherHistory();
         } else if (error != ErrorCode.NONE) {
             fail(replica, error, error.message());
         } else {

@@ -97,7 +97,8 @@ record FetchPlan(ErrorCode error, @Nullable FetchSession session, boolean onlyCh
                                         partition.fetchOffset(),
                                         partition.lastFetchedEpoch(),
                                         partition.logStartOffset(),
-                                        partition.partitionMaxBytes()));
+                                        partition.partitionMaxBytes())
+                                .after(partition.lastChecksum()));
             }
         }
         return new ArrayList<>(targets.values());

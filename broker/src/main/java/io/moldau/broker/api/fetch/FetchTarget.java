@@ -1,5 +1,6 @@
 package io.moldau.broker.api.fetch;
 
+import io.moldau.broker.log.LastChecksum;
 import io.moldau.broker.partition.ReadResult;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.wire.Uuid;
@@ -54,6 +55,7 @@ final class FetchTarget {
     private int currentLeaderEpoch;
     private long fetchOffset;
     private int lastFetchedEpoch;
+    private long lastChecksum = LastChecksum.NONE;
     private long logStartOffset;
     private int maxBytes;
 
@@ -77,11 +79,18 @@ final class FetchTarget {
         return this;
     }
 
+    /** Sets the checksum of the batch before the position. */
+    FetchTarget after(long checksum) {
+        lastChecksum = checksum;
+        return this;
+    }
+
     /**
      * Takes the position of {@code other}, the same partition in a newer request; keeps what the last response said.
      */
     void moveTo(FetchTarget other) {
         at(other.currentLeaderEpoch, other.fetchOffset, other.lastFetchedEpoch, other.logStartOffset, other.maxBytes);
+        lastChecksum = other.lastChecksum;
     }
 
     Key key() {
@@ -150,6 +159,10 @@ final class FetchTarget {
 
     int lastFetchedEpoch() {
         return lastFetchedEpoch;
+    }
+
+    long lastChecksum() {
+        return lastChecksum;
     }
 
     long logStartOffset() {

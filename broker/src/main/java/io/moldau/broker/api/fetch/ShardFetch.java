@@ -105,7 +105,8 @@ final class ShardFetch {
                         target.logStartOffset(),
                         limits.roomFor(target.maxBytes(), bytesSoFar),
                         bytesSoFar == 0,
-                        mayBlock));
+                        mayBlock,
+                        target.lastChecksum()));
     }
 
     /** A partition that cannot be read because of a defect must not prevent the others from being read. */
