@@ -49,6 +49,13 @@ class EnumerationTest {
         assertThatCode(SequenceRun.of(StepSequence.parse(name), SEED)::run).doesNotThrowAnyException();
     }
 
+    /** Samples beyond those of {@link #longerSequences} on which a safeguard or an exemption depends. */
+    @ParameterizedTest
+    @ValueSource(longs = {439, 825, 932, 1147, 1417, 1478})
+    void hardSamples(long seed) {
+        assertThatCode(sample(seed)::run).doesNotThrowAnyException();
+    }
+
     @Test
     @Tag("chaos")
     void variants() {
@@ -58,11 +65,12 @@ class EnumerationTest {
     @Test
     @Tag("chaos")
     void longerSequences() throws InterruptedException, ExecutionException {
+        Seeds.run("EnumerationTest", SAMPLES, EnumerationTest::sample);
+    }
+
+    private static SequenceRun sample(long seed) {
         ClusterShape[] shapes = ClusterShape.values();
-        Seeds.run(
-                "EnumerationTest",
-                SAMPLES,
-                seed -> SequenceRun.drawn(shapes[(int) (seed % shapes.length)], SAMPLED_STEPS, seed));
+        return SequenceRun.drawn(shapes[(int) (seed % shapes.length)], SAMPLED_STEPS, seed);
     }
 
     @Test

@@ -357,8 +357,7 @@ final class Operations {
     /** For a fault of the bucket, while only the bucket shows how far the log has reached and no replica has looked. */
     private void writeOffIfUnread() {
         boolean isOnlyEvidence = cluster.replicas().isEmpty()
-                ? traces.contains("new cluster")
-                : world.store().inSync(ID).stream().map(world::broker).allMatch(rewound::contains);
+                || world.store().inSync(ID).stream().map(world::broker).allMatch(rewound::contains);
         if (isOnlyEvidence && cluster.leader().isEmpty() && !cluster.hasAlarm(Resumption.ALARM)) {
             writeOff();
         }
@@ -485,7 +484,7 @@ final class Operations {
                 || (traces.contains("new cluster")
                         && isTiered()
                         && cluster.replicas().isEmpty()
-                        && !isAnyDown());
+                        && !cluster.running().isEmpty());
     }
 
     void restoreTopic() {
