@@ -329,8 +329,9 @@ public final class WriterGuard implements SoleWriter {
                     Alarm.Level.WARNING,
                     MAY_BE_COPY + ". It deletes no records in "
                             + tokens.bucket().store().name(),
-                    "If it is a copy, stop it and give it a copy of the bucket under another " + RemoteConfig.URL
-                            + ". If it is the original with new addresses or paths, run moldau remote own.");
+                    "If it is a copy that shares the bucket, stop it and give it a copy of the bucket under another "
+                            + RemoteConfig.URL
+                            + ". If it has a bucket of its own, or is the original with new addresses or paths, run moldau remote own.");
         }
     }
 

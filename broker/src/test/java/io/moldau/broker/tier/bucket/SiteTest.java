@@ -14,7 +14,8 @@ class SiteTest {
     @CsvSource({
         "a restart,              1, s3://b, b1, zk,    /a /b, true,  true",
         "one new disk,           1, s3://b, b1, zk,    /a /c, true,  true",
-        "a bucket of its own,    1, s3://c, c1, other, /c,    true,  true",
+        "a moved bucket,         1, s3://c, b1, zk,    /a /b, true,  true",
+        "a copy with an alias,   1, s3://c, c1, other, /c,    false, false",
         "a new address,          1, s3://b, c1, zk,    /a /b, true,  false",
         "a new store,            1, s3://b, b1, other, /a /b, true,  false",
         "new paths,              1, s3://b, b1, zk,    /c,    true,  false",
@@ -51,5 +52,14 @@ class SiteTest {
         var site = new Site(1, bucket, host + ":2", "voter at 2", List.of(dir));
 
         assertThat(site.continues(List.of(before, SECOND))).isEqualTo(continues);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"file:///copy/bucket, true", "file:///mnt/bucket, false", "file:///dev/bucket, false"})
+    void aCopyOfADirectoryOwnsOnlyTheBucketInIt(String bucket, boolean continues) {
+        var before = new Site(1, "file:///dev/bucket", "localhost:1", "voter at 1", List.of("/dev/logs"));
+        var copy = new Site(1, bucket, "localhost:2", "voter at 2", List.of("/copy/logs"));
+
+        assertThat(copy.continues(List.of(before))).isEqualTo(continues);
     }
 }
