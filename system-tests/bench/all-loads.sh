@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the loads of the first three sections of docs/performance.md, on Moldau and on Apache Kafka, under a limit of 20,000
+# Runs the loads of the first three sections of docs/reference/benchmarks.md, on Moldau and on Apache Kafka, under a limit of 20,000
 # descriptors for each process. Needs a build (mvn verify) and a quiet machine; takes over an hour.
 #   all-loads.sh
 set -euo pipefail
