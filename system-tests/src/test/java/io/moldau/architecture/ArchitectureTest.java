@@ -25,7 +25,11 @@ class ArchitectureTest {
                 .withImportOption(ArchitectureTest::isNoTestJar)
                 .importPackages(MOLDAU);
         assertThat(classes).hasSizeGreaterThan(10);
-        return rules(MOLDAU).map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(classes)));
+        return Stream.concat(
+                rules(MOLDAU).map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(classes))),
+                Stream.of(DynamicTest.dynamicTest(
+                        "the manual names each class that removes records",
+                        () -> DeletionsPage.requireComplete(classes))));
     }
 
     /** Test jars contain the fakes that modules share. */

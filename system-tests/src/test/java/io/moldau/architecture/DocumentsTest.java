@@ -33,12 +33,18 @@ class DocumentsTest {
     /** A link within the repository: its path, and its heading if it has one. */
     private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)# ]*)(?:#([^)]+))?\\)");
 
+    private static final Pattern TABLE = Pattern.compile("(?m)(?:^ {0,3}\\|.*\\n)++");
+
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "docs/internals/architecture.md",
                 "docs/internals/testing.md",
                 "docs/internals/simulation.md",
+                "docs/reference/packages.md",
+                "docs/reference/tests.md",
+                "docs/reference/simulation-rules.md",
+                "docs/reference/release-records.md",
                 "docs/CONTRIBUTING.md"
             })
     void namesClassesThatExist(String document) throws IOException {
@@ -65,11 +71,27 @@ class DocumentsTest {
     }
 
     @Test
-    void everyLinkLeadsSomewhereAndEveryPageHasOne() throws IOException {
-        List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md")));
+    void everyTableHasAHeader() throws IOException {
+        for (Path page : pages()) {
+            String prose = Files.readString(page).replaceAll("(?s)```.*?```", "");
+            assertThat(TABLE.matcher(prose).results().map(MatchResult::group))
+                    .as("tables of %s", page)
+                    .allMatch(table -> table.lines().skip(1).limit(1).anyMatch(line -> line.matches("[ |:]+-[-| :]+")));
+        }
+    }
+
+    /** The README comes first. */
+    private static List<Path> pages() throws IOException {
+        List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md"), ROOT.resolve("CHANGELOG.md")));
         try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
             files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
         }
+        return pages;
+    }
+
+    @Test
+    void everyLinkLeadsSomewhereAndEveryPageHasOne() throws IOException {
+        List<Path> pages = pages();
         Set<Path> linked = new HashSet<>(List.of(pages.get(0)));
         for (Path page : pages) {
             for (MatchResult link :
