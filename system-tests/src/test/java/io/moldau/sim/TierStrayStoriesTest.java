@@ -315,7 +315,7 @@ class TierStrayStoriesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"follows", "lags", "leaves"})
+    @ValueSource(strings = {"follows", "lags", "leaves", "is rebuilt again"})
     void aReturningReplicaKeepsTheRecordsBelowARebuiltStart(String kind) {
         begin(2);
         keepOnDisk();
@@ -341,6 +341,11 @@ class TierStrayStoriesTest {
             write();
             write();
             keepOnDisk();
+        } else if (kind.equals("is rebuilt again")) {
+            world.runFor(2_000);
+            world.bucket().remove(before.directory() + "manifest.json");
+            world.broker(1).restart();
+            world.runFor(20_000);
         } else if (kind.equals("leaves")) {
             world.operator().reassign(before.partition(), List.of(1));
             world.runFor(2_000);

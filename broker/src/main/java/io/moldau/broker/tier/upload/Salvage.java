@@ -324,11 +324,13 @@ public final class Salvage {
                 .flatMap(each -> each.epochs().stream())
                 .mapToInt(EpochStart::epoch)
                 .reduce(basis.leaderEpoch(), Math::max);
+        // The log may have its start from a lost manifest that had only assumed it.
+        boolean isAssumed = basis.generation() == 0 || (log.endOffset() == 0 && start > ordered);
         Manifest next = basis.withGeneration(present.keySet().stream()
                         .mapToLong(ObjectNames::generationOf)
                         .reduce(basis.generation(), Math::max))
                 .withOffsets(start, end, main == null ? List.of() : main.epochs())
-                .withAssumedStart(log.endOffset() == 0 && start > ordered ? start : basis.assumedStart())
+                .withAssumedStart(isAssumed ? start : basis.assumedStart())
                 .withEra(era());
         histories.remove(main);
         return (main == null ? completedFuture(List.<RemoteSegment>of()) : unlisted.complete(main, undecided))
