@@ -7,6 +7,7 @@ import io.moldau.broker.Broker;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.checkpoint.LeaderEpochFile;
 import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
+import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
 import io.moldau.broker.log.checkpoint.TierFile;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.broker.partition.Partition;
@@ -14,6 +15,7 @@ import io.moldau.config.TopicTiering;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Alarm;
 import io.moldau.sim.bucket.BucketFault;
+import io.moldau.sim.client.SimMover;
 import io.moldau.sim.client.SimReader;
 import io.moldau.sim.client.SimWriter;
 import io.moldau.sim.disk.SimDisk;
@@ -363,7 +365,8 @@ class OrderStoriesTest {
                 "old",
                 "removed, and another release",
                 "a start adopted by another release",
-                "removed, and a start adopted by another release"
+                "removed, and a start adopted by another release",
+                "removed with the topic id, and a start adopted by another release"
             })
     void aLogFindsTheBucketsRecordsWhateverBecameOfItsTierFile(String mistake) {
         tiered("1");
@@ -375,6 +378,9 @@ class OrderStoriesTest {
             first.disk().restore(old);
         } else if (mistake.startsWith("removed")) {
             first.disk().remove(DIRECTORY + TierFile.NAME);
+        }
+        if (mistake.contains("topic id")) {
+            first.disk().remove(DIRECTORY + PartitionMetadataFile.NAME);
         }
         if (mistake.contains("another release")) {
             runOtherRelease(first);
@@ -423,6 +429,37 @@ class OrderStoriesTest {
 
         assertQuietFrom(61);
         untilAll(log -> log.orderedStartOffset() == 61, "the manifest's order");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOrderThatTheBucketHasMissedHoldsAfterAMoveOrALostTopicId(boolean moves) {
+        var settings = new TreeMap<>(BROKERS);
+        settings.put("log.dirs", "/a,/b");
+        world.addTieredBrokers(3, settings);
+        world.createTieredTopic(TOPIC, 1, Map.of("local.retention.bytes", "1000000"));
+        write();
+        deleteRecords(20);
+        world.runFor(2_000);
+        stopAll();
+        if (moves) {
+            first.disk().put(OffsetCheckpoint.LOG_START_OFFSETS, "0\n1\norders 0 20\n".getBytes(UTF_8));
+        } else {
+            first.disk().remove(DIRECTORY + PartitionMetadataFile.NAME);
+        }
+        world.bucket().inject(BucketFault.FAILING);
+        startAll();
+        if (moves) {
+            new SimMover(world, first.id()).move(List.of(ORDERS), first.disk(1).name(), 10_000_000);
+            until(() -> bases(first).isEmpty(), "the move");
+        }
+
+        deleteRecords(61);
+        stopAll();
+        world.bucket().heal();
+        startAll();
+
+        assertQuietFrom(61);
     }
 
     @Test

@@ -31,6 +31,9 @@ final class LoadedTier {
     private final LogContext context;
     private final @Nullable TierFile file;
 
+    /** Whether the checkpointed start is no order: see {@link #claimCheckpoint}. */
+    private boolean isUntied;
+
     private LoadedTier(LogContext context, @Nullable TierFile file) {
         this.context = context;
         this.file = file;
@@ -59,11 +62,11 @@ final class LoadedTier {
      */
     void claimCheckpoint(@Nullable Uuid topicId, TopicConfig config) {
         OffsetCheckpoint starts = context.dir().logStartOffsets();
-        if (topicId != null
-                && (file == null || file.equals(DAMAGED))
+        isUntied = (file == null || file.equals(DAMAGED))
                 && checkpoint() > 0
                 && starts.ownerOf(context.partition()) == null
-                && (config.settings().isSet(TopicTiering.ENABLE) || config.isUnconfirmed())) {
+                && (config.settings().isSet(TopicTiering.ENABLE) || config.isUnconfirmed());
+        if (isUntied && topicId != null) {
             starts.claimNext(context.partition(), topicId);
         } else {
             starts.claim(context.partition(), topicId);
@@ -143,7 +146,7 @@ final class LoadedTier {
      */
     long orderedStart() {
         long checkpoint = checkpoint();
-        if (context.dir().logStartOffsets().awaitsClaim(context.partition())) {
+        if (isUntied) {
             return 0;
         } else if (file == null) {
             return checkpoint;

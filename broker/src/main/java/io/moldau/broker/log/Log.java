@@ -111,7 +111,21 @@ public final class Log {
                     PartitionMetadataFile.write(context.disk(), context.directory(), id);
                     return id;
                 },
-                written -> {});
+                written -> {
+                    if (written != null && written.equals(topicId) && !context.isClosed()) {
+                        claimStart(written);
+                    }
+                });
+    }
+
+    /** The next start may take an entry without the topic's id for no order. */
+    private void claimStart(Uuid id) {
+        var starts = context.dir().logStartOffsets();
+        if (starts.get(context.partition(), 0) > state.ordered()) {
+            starts.claimNext(context.partition(), id);
+        } else {
+            starts.claim(context.partition(), id);
+        }
     }
 
     /** The first offset of the partition. In a tiered log it may lie below the first segment. */

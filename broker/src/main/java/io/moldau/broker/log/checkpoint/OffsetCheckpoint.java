@@ -161,9 +161,20 @@ public final class OffsetCheckpoint {
         nextOwners.put(partition, topicId);
     }
 
-    /** Whether an entry still has the offset that it had at {@link #claimNext}. Any thread. */
-    public boolean awaitsClaim(TopicPartition partition) {
-        return nextOwners.containsKey(partition);
+    /** Takes a partition's entry from another checkpoint, with its present or next topic id. Threads as in {@link #claim}. */
+    public void copy(TopicPartition partition, OffsetCheckpoint from) {
+        nextOwners.remove(partition);
+        Long offset = from.find(partition);
+        if (offset == null) {
+            remove(partition);
+        } else {
+            set(partition, offset);
+        }
+        claim(partition, from.ownerOf(partition));
+        Uuid next = from.nextOwners.get(partition);
+        if (next != null) {
+            claimNext(partition, next);
+        }
     }
 
     /** Unties an entry whose log gets another topic id, and returns whether it was tied. Threads as in {@link #claim}. */

@@ -127,14 +127,8 @@ public final class LogDir {
     /** Gives a partition the checkpoint entries that it has in another log directory, from which its log moves here. */
     public void copyCheckpoints(TopicPartition partition, LogDir from) {
         for (int i = 0; i < checkpoints().size(); i++) {
-            long offset = from.checkpoints().get(i).get(partition, UNKNOWN);
-            if (offset == UNKNOWN) {
-                checkpoints().get(i).remove(partition);
-            } else {
-                checkpoints().get(i).set(partition, offset);
-            }
+            checkpoints().get(i).copy(partition, from.checkpoints().get(i));
         }
-        logStartOffsets.claim(partition, from.logStartOffsets.ownerOf(partition));
     }
 
     /** Removes the checkpoint entries of a partition whose log is being deleted. */
