@@ -20,6 +20,7 @@ import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.Replicas;
 import io.moldau.config.LogMoveConfig;
+import io.moldau.config.RemoteConfig;
 import io.moldau.controller.membership.ConfigFeed;
 import io.moldau.controller.membership.LogDirNotifier;
 import io.moldau.controller.store.VerifiedStore;
@@ -68,7 +69,8 @@ final class LogGraph implements Part {
                 () -> configs.broker().get().storage().producerIdExpirationMs(),
                 micros -> loop.execute(() -> flushes.record(micros)),
                 ports.heapBytes(),
-                ports.partitionLoops().size());
+                ports.partitionLoops().size(),
+                RemoteConfig.of(configs.broker().get().settings()).enabled());
         this.store = new LogStore(
                 ports.disks(),
                 configs.broker().get().storage(),

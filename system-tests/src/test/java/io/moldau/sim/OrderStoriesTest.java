@@ -463,6 +463,20 @@ class OrderStoriesTest {
     }
 
     @Test
+    void withoutABucketTheStartOfAnEarlierReleaseIsAnOrder() {
+        plain("-1");
+        world.operator().configure(TOPIC, TopicTiering.ENABLE, "false");
+        stop(second);
+        deleteRecords(61);
+        stopAll();
+        first.disk().put(OffsetCheckpoint.LOG_START_OFFSETS, "0\n1\norders 0 61\n".getBytes(UTF_8));
+
+        startAll();
+
+        assertQuietFrom(61);
+    }
+
+    @Test
     void theEndOfTieringRecallsWhatAShortLeaderLacks() {
         tiered("1");
         world.operator().configure(TOPIC, TopicTiering.ENABLE, "false");

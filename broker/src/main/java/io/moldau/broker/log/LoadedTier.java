@@ -65,12 +65,19 @@ final class LoadedTier {
         isUntied = (file == null || file.equals(DAMAGED))
                 && checkpoint() > 0
                 && starts.ownerOf(context.partition()) == null
-                && (config.settings().isSet(TopicTiering.ENABLE) || config.isUnconfirmed());
+                && mayBeTiered(config);
         if (isUntied && topicId != null) {
             starts.claimNext(context.partition(), topicId);
         } else {
             starts.claim(context.partition(), topicId);
         }
+    }
+
+    /** The records of a topic whose tiering is off may not be back yet, and unconfirmed settings may lack the key. */
+    private boolean mayBeTiered(TopicConfig config) {
+        return TopicTiering.of(config).enabled()
+                || (context.services().hasBucket()
+                        && (config.settings().isSet(TopicTiering.ENABLE) || config.isUnconfirmed()));
     }
 
     /** No segment below it is missed. */

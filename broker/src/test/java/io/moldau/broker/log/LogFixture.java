@@ -87,7 +87,8 @@ final class LogFixture {
                 () -> brokerConfig().storage().producerIdExpirationMs(),
                 flushMicros -> {},
                 64 << 20,
-                1);
+                1,
+                false);
         var opened = new LogStore(
                 disks,
                 brokerConfig().storage(),

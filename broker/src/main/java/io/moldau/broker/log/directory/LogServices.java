@@ -16,6 +16,7 @@ import java.util.random.RandomGenerator;
  * @param flushes receives the time of each flush in microseconds; any thread may pass one
  * @param heapBytes the memory that the broker may use
  * @param loops how many loops own logs; at least 1
+ * @param hasBucket whether the broker has tiered storage
  */
 public record LogServices(
         Background background,
@@ -25,7 +26,8 @@ public record LogServices(
         LongSupplier producerExpirationMs,
         LongConsumer flushes,
         long heapBytes,
-        int loops) {
+        int loops,
+        boolean hasBucket) {
     private static final int MIN_CONVERTED_BYTES = 8 << 20;
     private static final int MAX_CONVERTED_BYTES = 64 << 20;
 

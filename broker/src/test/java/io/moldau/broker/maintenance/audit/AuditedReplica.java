@@ -127,7 +127,8 @@ final class AuditedReplica implements Peers, ReplicaAudit.Listener {
                 () -> HANG_MS,
                 micros -> {},
                 1 << 20,
-                1);
+                1,
+                false);
         return new LogContext(PARTITION, new LogDir(disk, failure -> {}), loop, services, scheduler.clock());
     }
 
