@@ -16,15 +16,13 @@ import java.util.stream.Stream;
 public record Site(int broker, String bucket, String address, String store, List<String> logDirs) {
 
     /**
-     * Whether this is a broker of the cluster that has recorded these sites, or has been copied with its bucket. Another
-     * name alone shows no other bucket: a volume may have two mount points.
+     * Whether this is a broker of the cluster that has recorded these sites. Another name shows no other bucket: it
+     * may be a link or a second mount point.
      */
     public boolean continues(List<Site> recorded) {
         // No peer can vouch for a sole broker with a new address, store or disk.
         int allowed = recorded.size() == 1 ? 1 : 0;
         return recorded.isEmpty()
-                || (isSelfContained()
-                        && recorded.stream().allMatch(each -> each.isSelfContained() && !each.bucket.equals(bucket)))
                 || recorded.stream().anyMatch(each -> each.broker == broker && changesSince(each) <= allowed);
     }
 

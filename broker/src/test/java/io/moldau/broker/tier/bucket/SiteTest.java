@@ -55,11 +55,11 @@ class SiteTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"file:///copy/bucket, true", "file:///mnt/bucket, false", "file:///dev/bucket, false"})
-    void aCopyOfADirectoryOwnsOnlyTheBucketInIt(String bucket, boolean continues) {
+    @CsvSource({"file:///copy/bucket", "file:///mnt/bucket", "file:///dev/bucket"})
+    void aCopyOfADirectoryMayShareTheBucketUnderAnyName(String bucket) {
         var before = new Site(1, "file:///dev/bucket", "localhost:1", "voter at 1", List.of("/dev/logs"));
         var copy = new Site(1, bucket, "localhost:2", "voter at 2", List.of("/copy/logs"));
 
-        assertThat(copy.continues(List.of(before))).isEqualTo(continues);
+        assertThat(copy.continues(List.of(before))).isFalse();
     }
 }
