@@ -266,7 +266,13 @@ final class DisasterSimulation implements Run {
             } else {
                 partitions().forEach(this::moveToNextBrokers);
             }
-            await(() -> world.operator().isDone() && world.store().unsettled().isEmpty(), world.operator());
+            BooleanSupplier isSettled =
+                    () -> world.operator().isDone() && world.store().unsettled().isEmpty();
+            if (replicas == 1 && !holdsWithin(PATIENCE_MS, isSettled)) {
+                // A partition may have been created for a broker that was away, and has returned with an empty disk.
+                world.brokers().forEach(this::giveUpLostLogs);
+            }
+            await(isSettled, world.operator());
             SimWriter writer = writer();
             await(() -> writer.acknowledged() > 0, "a record is written after the last change");
             writer.finish();

@@ -1,5 +1,6 @@
 package io.moldau.sim;
 
+import io.moldau.broker.log.checkpoint.TierFile;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.disk.SimDisk;
 import java.util.List;
@@ -73,7 +74,10 @@ public final class DiskMistakes {
 
     private void excuse(int broker, SimDisk disk, String path) {
         for (TopicPartition partition : world.store().inSync().keySet()) {
-            if ((path.isEmpty() || hasRecordsOf(partition, path)) && disk.exists(partition.toString())) {
+            if (path.equals(partition + "/" + TierFile.NAME)) {
+                // The uploaded records count as missing until the replica has looked into the bucket.
+                world.invariants().suspendIfDamaged(partition);
+            } else if ((path.isEmpty() || hasRecordsOf(partition, path)) && disk.exists(partition.toString())) {
                 if (!world.lostWrites().hasComplete(partition, broker)) {
                     world.invariants().suspend(partition);
                 }

@@ -209,8 +209,11 @@ final class TierRules {
             if (!LocalLog.mayBeginAfter(world.broker(broker).disks(), partition.id, covered)) {
                 continue;
             }
-            for (LocalLog log : logsOf(partition, broker)) {
-                if (log.bases().first() > covered && !world.lostWrites().isTainted(broker, partition.id)) {
+            // Beside the log in use there may be an older one, in a directory that log.dirs has lacked.
+            List<LocalLog> logs = logsOf(partition, broker);
+            boolean lacks = logs.stream().allMatch(log -> log.bases().first() > covered);
+            for (LocalLog log : logs) {
+                if (lacks && !world.lostWrites().isTainted(broker, partition.id)) {
                     throw Rule.BUCKET_HAS_THE_REST.broken(
                             log, "it begins at " + log.bases().first() + ", and the bucket ends at " + covered);
                 }
