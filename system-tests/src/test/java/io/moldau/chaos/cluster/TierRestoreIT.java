@@ -14,6 +14,7 @@ import io.moldau.process.Limits;
 import io.moldau.process.Minio;
 import io.moldau.process.MoldauCommand;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
@@ -36,6 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** Three brokers lose all their disks. Kafka's consumer then reads all that was uploaded, and producers go on. */
 @Tag("chaos")
@@ -61,11 +64,12 @@ class TierRestoreIT {
             S3Client s3 = minio.client();
             String directory = fill(cluster, s3);
             loseDisks(cluster, keepsMetadata);
-            long[] ends = {end(s3, directory, 0), end(s3, directory, 1)};
-            committed.removeIf(record -> record.offset() >= ends[record.partition()]);
-            assertThat(committed).hasSizeGreaterThan((int) UPLOADED);
             cluster.ids().forEach(id -> cluster.broker(id).launch());
             cluster.ids().forEach(id -> cluster.broker(id).awaitReady());
+            long listedEnd = end(s3, directory, 0);
+            long[] ends = {uploadedEnd(s3, directory, 0), uploadedEnd(s3, directory, 1)};
+            committed.removeIf(record -> record.offset() >= ends[record.partition()]);
+            assertThat(committed).hasSizeGreaterThan((int) UPLOADED);
 
             if (keepsMetadata) {
                 assertThat(moldau(cluster, 0, "remote restore --all --dry-run"))
@@ -79,10 +83,10 @@ class TierRestoreIT {
                 Map<TopicPartition, OffsetAndMetadata> offsets = admin.listConsumerGroupOffsets(GROUP)
                         .partitionsToOffsetAndMetadata()
                         .get();
-                // The marker of an open transaction may have been uploaded meanwhile.
+                // The manifest may have been rebuilt, and the marker of an open transaction uploaded, meanwhile.
                 assertThat(Objects.requireNonNull(offsets.get(PARTITIONS.get(0)))
                                 .offset())
-                        .isBetween(ends[0], ends[0] + 1);
+                        .isIn(listedEnd, ends[0], ends[0] + 1);
                 assertThat(Objects.requireNonNull(offsets.get(PARTITIONS.get(1)))
                                 .offset())
                         .isEqualTo(5);
@@ -243,7 +247,27 @@ class TierRestoreIT {
         return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
     }
 
-    /** The end of a partition in the bucket; 0 without a manifest. */
+    /** The end of a partition's last segment in the bucket. The kill may have come before the manifest listed it. */
+    private static long uploadedEnd(S3Client s3, String directory, int partition) {
+        String last = s3
+                .listObjectsV2Paginator(
+                        list -> list.bucket(Minio.BUCKET).prefix(PREFIX + "/" + directory + partition + "/"))
+                .contents()
+                .stream()
+                .map(S3Object::key)
+                .filter(key -> key.endsWith(".log"))
+                .max(String::compareTo)
+                .orElseThrow();
+        byte[] bytes =
+                s3.getObjectAsBytes(get -> get.bucket(Minio.BUCKET).key(last)).asByteArray();
+        long end = 0;
+        for (var batch : MemoryRecords.readableRecords(ByteBuffer.wrap(bytes)).batches()) {
+            end = batch.nextOffset();
+        }
+        return end;
+    }
+
+    /** The end of a partition's manifest; 0 without a manifest. */
     private static long end(S3Client s3, String directory, int partition) {
         try {
             String manifest = text(s3, directory + partition + "/" + RemotePartition.MANIFEST);
