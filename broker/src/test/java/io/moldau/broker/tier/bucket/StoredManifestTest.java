@@ -102,6 +102,13 @@ class StoredManifestTest {
     }
 
     @Test
+    void aManifestWithAnAssumedStart() {
+        assertStoredAs(Manifest.empty("c", 5).next("c", 3).withAssumedStart(5), """
+                {"version":1,"kind":"whole","clusterId":"c","generation":1,"leaderEpoch":3,"startOffset":5,"endOffset":5,\
+                "epochs":[],"pages":[],"segments":[],"setAside":[],"releasing":false,"assumedStart":5}""");
+    }
+
+    @Test
     void aPage() {
         assertStoredAs(new ManifestPage.Content(1, older), PAGE);
     }
