@@ -9,7 +9,6 @@ import io.moldau.process.BrokerFixture;
 import io.moldau.process.ClassPaths;
 import io.moldau.process.JavaProcess;
 import io.moldau.process.Limits;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -264,13 +263,7 @@ abstract class MoldauGroupSession {
     }
 
     private static void await(MemberGroup group, Predicate<GroupHistory> condition) {
-        Awaitility.await()
-                .atMost(Limits.HANG)
-                .pollInterval(Duration.ofMillis(200))
-                .failFast(() -> assertThat(group.history().doubleOwners()).isEmpty())
-                .untilAsserted(() -> assertThat(group.history())
-                        .as(() -> group.history() + "\n" + group.tails())
-                        .matches(condition));
+        group.await(history -> assertThat(history).matches(condition));
     }
 
     private static GroupHistory finish(MemberGroup group) {

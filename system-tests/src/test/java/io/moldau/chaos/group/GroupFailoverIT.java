@@ -73,7 +73,7 @@ class GroupFailoverIT {
             group.start("two", Kind.MOLDAU, "partition.assignment.strategy=" + assignor);
             group.start("three", java, "partition.assignment.strategy=" + javasName(assignor));
             Map<String, Integer> shares = Map.of("one", 2, "two", 2, "three", 2);
-            await(group, () -> assertThat(group.history().sizes()).isEqualTo(shares));
+            group.await(history -> assertThat(history.sizes()).isEqualTo(shares));
             // A member that keeps its share may report the last assignment later, but does so before it commits.
             write(producer);
             await(group, () -> assertThat(committed(admin)).isEqualTo(written));
