@@ -26,6 +26,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -163,6 +164,7 @@ class ConsumerProtocolIT {
             admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1)))
                     .all()
                     .get();
+            awaitLeaders(admin);
             restartAStaticMemberWithAPattern(kafka.bootstrap());
         }
     }
@@ -224,6 +226,16 @@ class ConsumerProtocolIT {
                         new NewTopic(COPIES, PARTITIONS, (short) replicas)))
                 .all()
                 .get();
+        awaitLeaders(admin);
+    }
+
+    /** A broker that becomes the leader between a producer's first two batches never accepts the first. */
+    private static void awaitLeaders(Admin admin) {
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            var end = Map.of(new TopicPartition(TOPIC, partition), OffsetSpec.latest());
+            await().pollDelay(Duration.ZERO)
+                    .untilAsserted(() -> admin.listOffsets(end).all().get());
+        }
     }
 
     /** The others give up what the new member gets, and no more. */

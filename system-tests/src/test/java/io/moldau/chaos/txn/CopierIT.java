@@ -25,6 +25,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -32,6 +33,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -116,6 +118,7 @@ class CopierIT {
                             new NewTopic(COPY, PARTITIONS, (short) 3).configs(settings)))
                     .all()
                     .get();
+            awaitLeaders(admin);
         }
         AtomicReference<Exception> failure = new AtomicReference<>();
         try (var producer = new KafkaProducer<>(
@@ -126,6 +129,18 @@ class CopierIT {
             }
         }
         assertThat(failure.get()).isNull();
+    }
+
+    /** A broker that becomes the leader between a producer's first two batches never accepts the first. */
+    private static void awaitLeaders(Admin admin) {
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            var end = Map.of(new TopicPartition(SOURCE, partition), OffsetSpec.latest());
+            Awaitility.await()
+                    .atMost(Limits.HANG)
+                    .ignoreExceptions()
+                    .pollDelay(Duration.ZERO)
+                    .untilAsserted(() -> admin.listOffsets(end).all().get());
+        }
     }
 
     private KafkaConsumer<String, String> reader() {
