@@ -107,6 +107,12 @@ class ShareFailoverIT {
                 broker.start();
                 awaitInSync(queue);
             }
+            // Each stall so far may have ended with the death of its member or its leader.
+            await().pollInterval(Duration.ofSeconds(1))
+                    .untilAsserted(() -> assertThat(
+                                    queue.deliveries(LOCK_MS).outcomes().keySet())
+                            .as("expired locks")
+                            .containsAnyOf("s REFUSED", "s LATE"));
             assertThat(load).isNotDone();
             thread.shutdown();
             await().until(thread::isTerminated);
@@ -120,7 +126,6 @@ class ShareFailoverIT {
                     "ShareFailoverIT: %d records, %d letters, %s%n", due.size(), letters.size(), deliveries.outcomes());
             assertThat(deliveries.violations(due, letters, LIMIT, killedMs)).isEmpty();
             assertThat(deliveries.outcomes()).containsKeys("a CONFIRMED", "l CONFIRMED", "j CONFIRMED", "s UNSENT");
-            assertThat(deliveries.outcomes().keySet()).as("expired locks").containsAnyOf("s REFUSED", "s LATE");
         } finally {
             thread.shutdownNow();
         }
