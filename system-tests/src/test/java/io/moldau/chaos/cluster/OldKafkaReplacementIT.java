@@ -301,6 +301,10 @@ class OldKafkaReplacementIT {
                     .as("%s of %s", partition, client.getKey())
                     .isGreaterThanOrEqualTo(offset));
         }
+        // A commit returns before its markers are written.
+        String last = transactions.get(transactions.size() - 1);
+        ClusterView.await(
+                "the offset of " + last, () -> !storedOffsets(view, last).isEmpty());
         for (String group : transactions) {
             assertThat(storedOffsets(view, group)).as(group).isEqualTo(Map.of(new TopicPartition(TRANSACTIONS, 0), 0L));
         }
