@@ -210,6 +210,7 @@ class ControllerRaceIT {
         Traffic traffic = Traffic.on(partition.topic(), 1, cluster.bootstrap(), 500, SEED);
         traffic.awaitProgress();
 
+        cluster.broker(leader).pause(); // or it may become the controller between the two kills
         cluster.broker(controller).kill9();
         cluster.broker(leader).kill9();
         view.awaitState(partition, survivor, Set.of(survivor));
