@@ -47,8 +47,9 @@ class MachineCrashIT {
             Traffic traffic = Traffic.on(partition.topic(), 1, cluster.bootstrap(), 500, SEED);
             traffic.awaitProgress();
 
-            // The controller is paused, so that it does not see one replica die before the other: both stay in the ISR.
+            // No broker sees one replica die before the other, and acts on that as controller: both stay in the ISR.
             cluster.broker(OTHER).pause();
+            cluster.broker(KILLED).pause();
             cluster.broker(CRASHED).kill9();
             cluster.broker(KILLED).kill9();
             long lost = crash(cluster.broker(CRASHED), partition);
