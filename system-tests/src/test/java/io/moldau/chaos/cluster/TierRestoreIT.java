@@ -72,8 +72,10 @@ class TierRestoreIT {
             assertThat(committed).hasSizeGreaterThan((int) UPLOADED);
 
             if (keepsMetadata) {
-                assertThat(moldau(cluster, 0, "remote restore --all --dry-run"))
-                        .containsPattern("leaders +ledger +restorable");
+                // A broker that is ready may not know yet that the others are back, and without their logs.
+                await().atMost(Limits.HANG)
+                        .untilAsserted(() -> assertThat(moldau(cluster, 0, "remote restore --all --dry-run"))
+                                .containsPattern("leaders +ledger +restorable +2 partitions"));
                 assertThat(moldau(cluster, 0, "remote restore --all")).containsPattern("leaders +ledger +restored");
             } else {
                 restore(cluster);
