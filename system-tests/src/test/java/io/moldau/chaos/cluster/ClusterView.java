@@ -78,7 +78,7 @@ final class ClusterView implements AutoCloseable {
                 return info.leader() != null && leaders.contains(info.leader().id()) && isr.equals(inSync);
             });
         } catch (RuntimeException e) {
-            throw new AssertionError(
+            throw new IllegalStateException(
                     partition + ": expected a leader of " + leaders + ", in sync " + inSync + ", last seen " + seen[0],
                     e);
         }
