@@ -175,7 +175,7 @@ class SaslHandlersIT {
                 "SaslHandlersIT",
                 listeners,
                 broker -> configure(broker)
-                        .with(Listener.SASL_SSL.key("oauthbearer.sasl.jaas.config"), brokerJaas(8_000))
+                        .with(Listener.SASL_SSL.key("oauthbearer.sasl.jaas.config"), brokerJaas(32_000))
                         .with(
                                 "moldau.http.port",
                                 Integer.toString(broker.directory().endsWith("broker-1") ? http : Ports.free()))
