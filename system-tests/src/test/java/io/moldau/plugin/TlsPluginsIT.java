@@ -133,7 +133,8 @@ class TlsPluginsIT {
             broker.with("inter.broker.listener.name", "SSL")
                     .with("quorum.voters", "1@127.0.0.1:" + port(broker))
                     .with("num.network.threads", "1")
-                    .with("moldau.plugin.timeout.ms", "5000")
+                    .with("moldau.plugin.timeout.ms", "15000")
+                    .with("moldau.authentication.timeout.ms", Integer.toString(Limits.HANG_MS))
                     .start();
             FutureTask<String> hanging = new FutureTask<>(() -> ask(broker, "hanging"));
             new Thread(hanging).start();
