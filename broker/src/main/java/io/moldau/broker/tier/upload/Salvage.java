@@ -361,18 +361,15 @@ public final class Salvage {
             List<RemoteSegment> some = segments.subList(from, from + Uploads.PAGE_SEGMENTS);
             last = last.thenCompose(before -> putPage(next, some)).thenAccept(pages::add);
         }
-        // What the leader has on its disk is uploaded again, unless a gap stops that. The disk of a copy is of no use
-        // to the original.
-        boolean uploadsAgain = next.endOffset() >= log.localStartOffset();
         for (History other : others) {
+            // What the leader has on its disk is uploaded again. The disk of a copy is of no use to the original.
             last = last.thenCompose(before -> LocalBytes.hasAll(replica, other.segments()))
-                    .thenCompose(isLocal ->
-                            isLocal && uploadsAgain && replica.ports().writer().isOriginal()
-                                    ? completedFuture(null)
-                                    : unlisted.complete(other, undecided)
-                                            .thenCompose(whole -> putPage(next, whole))
-                                            .thenAccept(page -> aside.add(new Manifest.SetAside(
-                                                    replica.ports().clock().wallMs(), other.epochs(), page))));
+                    .thenCompose(isLocal -> isLocal && replica.ports().writer().isOriginal()
+                            ? completedFuture(null)
+                            : unlisted.complete(other, undecided)
+                                    .thenCompose(whole -> putPage(next, whole))
+                                    .thenAccept(page -> aside.add(new Manifest.SetAside(
+                                            replica.ports().clock().wallMs(), other.epochs(), page))));
         }
         return last.thenApply(stored -> next.withSegments(pages, segments.subList(paged, segments.size()))
                 .withSetAside(aside));
