@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /**
  * One line of a script: a tool and its arguments, separated by blanks. What may follow: {@code <<< TEXT}, the standard
  * input, with {@code \n} and {@code \t}; {@code > FILE} after {@code cat}, which writes the input to a file; {@code #
- * until TEXT}, which repeats the step until the tool prints the text; {@code # stop at TEXT}, which ends a tool that
+ * until TEXT}, which repeats the step until the tool prints the text (see {@link #isMetBy}); {@code # stop at TEXT}, which ends a tool that
  * runs for ever; {@code # differs: REASON}, where Moldau answers otherwise than Kafka on purpose; {@code # own tool differs: REASON}, where only
  * Moldau's own tool prints something else.
  *
@@ -50,5 +50,11 @@ record Step(
                 parts.group("stop"),
                 parts.group("difference"),
                 parts.group("own"));
+    }
+
+    /** Whether an output has each text of {@link #until}, which {@code &&} separates, and none that follows a {@code !}. */
+    boolean isMetBy(String output) {
+        return Arrays.stream(until.split(" && ", -1))
+                .allMatch(text -> text.startsWith("!") ? !output.contains(text.substring(1)) : output.contains(text));
     }
 }

@@ -149,7 +149,7 @@ final class ToolRunner {
                 }
             }
             main.join(); // what it still prints belongs to this step, and is lost
-        } while (step.until() != null && !hasPrinted(step.until()));
+        } while (step.until() != null && !step.isMetBy(output.toString(StandardCharsets.UTF_8)));
         return exitCode.get();
     }
 
