@@ -300,6 +300,28 @@ class TierRestoreStoriesTest {
         assertThat(firstProducerId(next)).isGreaterThan(firstProducerId(world));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aTakeOverKeepsTheSegmentsThatNoManifestLists(int unlisted) {
+        List<byte[]> manifests = new ArrayList<>();
+        world.bucket().onChange(key -> {
+            if (key.endsWith("/0/" + RemotePartition.MANIFEST)) {
+                manifests.add(world.bucket().bytes(key));
+            }
+        });
+        upload(3, Map.of());
+        long end = world.endOffset(TOPIC, 0);
+        world.runUntil(() -> manifest(world).endOffset() == end, LIMIT_MS, "the last upload");
+        World next = successor();
+        next.bucket()
+                .put(directory(next) + "0/" + RemotePartition.MANIFEST, manifests.get(manifests.size() - 1 - unlisted));
+        assertThat(manifest(next).endOffset()).isLessThan(end);
+
+        assertThat(restore(next, order()).errorCode()).isZero();
+
+        assertContinuesAt(next, end);
+    }
+
     @Test
     void aTopicThatIsDeletedTurnedOffOrInTheWayIsRefused() {
         upload(1, Map.of());

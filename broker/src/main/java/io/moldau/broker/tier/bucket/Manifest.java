@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * @param version of the format
  * @param kind {@link #WHOLE}; a reader refuses any other, which leaves room for compacted segments
  * @param clusterId of the cluster that may write it
- * @param generation grows with each write
+ * @param generation grows with each write of a leader
  * @param leaderEpoch of its writer
  * @param startOffset the records below it are deleted
  * @param endOffset exclusive; all records below it were committed, and their transactions decided
@@ -161,6 +161,11 @@ public record Manifest(
 
     public Manifest withSetAside(List<SetAside> all) {
         return with(copy -> copy.setAside = List.copyOf(all));
+    }
+
+    /** The same generation, which only this cluster may replace. */
+    public Manifest ownedBy(String owner) {
+        return with(copy -> copy.clusterId = owner);
     }
 
     public Manifest withGeneration(long value) {

@@ -211,8 +211,9 @@ public final class TopicRestore {
             } else if (attempts == 0) {
                 throw refusal("another cluster keeps writing " + partition.key(RemotePartition.MANIFEST));
             }
-            Manifest before = stored == null ? Manifest.empty(cluster.id(), 0) : stored.manifest();
-            byte[] next = BucketJson.write(before.next(cluster.id(), before.leaderEpoch()));
+            Manifest before = stored == null ? Manifest.empty(cluster.id(), 0).withGeneration(1) : stored.manifest();
+            // A later generation would make an orphan of an upload that the former owner has not listed yet.
+            byte[] next = BucketJson.write(before.ownedBy(cluster.id()));
             String expected = stored == null ? ObjectStore.ABSENT : stored.version();
             return topics.bucket()
                     .call(store -> store.putIf(partition.key(RemotePartition.MANIFEST), next, expected))
