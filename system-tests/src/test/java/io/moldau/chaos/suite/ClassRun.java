@@ -4,8 +4,11 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.TagFilter;
@@ -20,7 +23,9 @@ public final class ClassRun implements TestExecutionListener {
     /** The property with the tag expression that selects the tests. */
     static final String TAGS = "tags";
 
-    private static final int MESSAGE_LINES = 15;
+    private static final int FIRST_LINES = 5;
+    private static final int LAST_LINES = 7;
+    private static final int FRAMES = 3;
 
     private final PrintStream report;
     private final Map<TestIdentifier, Long> startsNs = new ConcurrentHashMap<>();
@@ -79,7 +84,21 @@ public final class ClassRun implements TestExecutionListener {
             outcome = outcome.orWorse(Outcome.of(failure));
             failure.printStackTrace(System.out);
             report.println(Outcome.of(failure) + " " + test.getLegacyReportingName());
-            failure.toString().lines().limit(MESSAGE_LINES).forEach(line -> report.println("  " + line));
+            summaryOf(failure).forEach(line -> report.println("  " + line));
         });
+    }
+
+    /** A long message names the difference at its end. */
+    private static List<String> summaryOf(Throwable failure) {
+        List<String> lines = new ArrayList<>(failure.toString().lines().toList());
+        if (lines.size() > FIRST_LINES + LAST_LINES) {
+            lines.subList(FIRST_LINES, lines.size() - LAST_LINES).clear();
+            lines.add(FIRST_LINES, "...");
+        }
+        Stream.of(failure.getStackTrace())
+                .filter(frame -> frame.getClassName().startsWith("io.moldau."))
+                .limit(FRAMES)
+                .forEach(frame -> lines.add("at " + frame.getFileName() + ":" + frame.getLineNumber()));
+        return lines;
     }
 }

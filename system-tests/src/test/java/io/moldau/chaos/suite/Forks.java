@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -20,6 +21,7 @@ final class Forks implements Schedule.Runner {
     private final Path logs;
     private final Sources sources;
     private final List<String> givenOptions;
+    private final List<String> failures = new CopyOnWriteArrayList<>();
 
     Forks(Path root, List<String> givenOptions) throws IOException {
         this.systemTests = root.resolve("system-tests");
@@ -54,11 +56,20 @@ final class Forks implements Schedule.Runner {
             lines.add("killed at its limit");
         }
         long seconds = Duration.ofNanos(System.nanoTime() - startNs).toSeconds();
-        System.out.print("%-11s %4d s  %s: %s%n".formatted(outcome, seconds, entry.part(), stem)
+        String result = "%-11s %4d s  %s: %s%n".formatted(outcome, seconds, entry.part(), stem)
                 + lines.stream()
                         .map(line -> "    " + line.substring(0, Math.min(line.length(), LINE_CHARACTERS)) + "\n")
-                        .collect(Collectors.joining()));
+                        .collect(Collectors.joining());
+        System.out.print(result);
+        if (outcome != Outcome.PASSED) {
+            failures.add(result);
+        }
         return outcome;
+    }
+
+    /** What it has printed of the attempts that have not passed. */
+    String failures() {
+        return String.join("", failures);
     }
 
     private List<String> command(Entry entry, Source source, Path report) throws IOException {

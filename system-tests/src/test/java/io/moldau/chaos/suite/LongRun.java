@@ -31,17 +31,20 @@ public final class LongRun {
 
         long startNs = System.nanoTime();
         Duration spent = Duration.ofSeconds(Long.getLong("long.spent.s", 0));
+        Forks forks = new Forks(root, options);
         Schedule.Result result = new Schedule(
                         Runtime.getRuntime().availableProcessors(),
                         () -> spent.plusNanos(System.nanoTime() - startNs),
                         Executors.newCachedThreadPool(),
-                        new Forks(root, options))
+                        forks)
                 .run(entries);
 
         if (names.isEmpty()) {
             Files.createDirectories(leftFile.getParent());
             Files.write(leftFile, namesOf(result.left()));
         }
+        // A CI may show only the end of the output.
+        System.out.print(forks.failures());
         print("Ran out of time, and ran once more, alone", result.repeated());
         print("Not started after " + Schedule.LAST_START.toMinutes() + " minutes", result.left());
         print("FAILED, with logs in target/long and system-tests/target/runs", result.failed());
