@@ -65,6 +65,8 @@ public final class BrokerProcess implements AutoCloseable {
             // On a busy machine a broker is silent for seconds.
             settings.put(HANG_TIMEOUT, "0");
         }
+        // Five seconds after its election a controller would move the leaders that a test has just looked up.
+        settings.put("auto.leader.rebalance.enable", "false");
         // Requests change threads on any machine, however few cores it has.
         settings.put("num.network.threads", "2");
         settings.put("offsets.topic.replication.factor", "1");

@@ -129,7 +129,7 @@ class AcksMatrixIT {
     }
 
     private static void settings(BrokerProcess broker) {
-        broker.with("auto.leader.rebalance.enable", "false").with("zookeeper.session.timeout.ms", "6000");
+        broker.with("zookeeper.session.timeout.ms", "6000");
     }
 
     private static Row row(Map<String, Row> rows, String acks) {

@@ -74,8 +74,7 @@ class FailoverTimeIT {
     }
 
     private static void settings(BrokerProcess broker) {
-        broker.with("auto.leader.rebalance.enable", "false")
-                .with("zookeeper.session.timeout.ms", Integer.toString(SESSION_MS));
+        broker.with("zookeeper.session.timeout.ms", Integer.toString(SESSION_MS));
     }
 
     private static Duration stall(

@@ -33,7 +33,6 @@ class HangIT {
     private static void settings(BrokerProcess broker) {
         String longMs = Integer.toString(Limits.HANG_MS);
         broker.without(BrokerProcess.HANG_TIMEOUT)
-                .with("auto.leader.rebalance.enable", "false")
                 .with("zookeeper.session.timeout.ms", longMs)
                 .with("replica.lag.time.max.ms", longMs);
     }

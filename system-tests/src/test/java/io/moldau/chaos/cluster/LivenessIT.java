@@ -51,7 +51,7 @@ class LivenessIT {
     }
 
     private static void settings(BrokerProcess broker) {
-        broker.with("auto.leader.rebalance.enable", "false").with("zookeeper.session.timeout.ms", "6000");
+        broker.with("zookeeper.session.timeout.ms", "6000");
     }
 
     private static void aBrokerWithAnIdInUseDoesNotStart(Cluster cluster, ClusterView view, TopicPartition partition) {

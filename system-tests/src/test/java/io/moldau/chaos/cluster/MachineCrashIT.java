@@ -97,7 +97,7 @@ class MachineCrashIT {
     }
 
     private static void settings(BrokerProcess broker) {
-        broker.with("auto.leader.rebalance.enable", "false").with("zookeeper.session.timeout.ms", "6000");
+        broker.with("zookeeper.session.timeout.ms", "6000");
     }
 
     /**

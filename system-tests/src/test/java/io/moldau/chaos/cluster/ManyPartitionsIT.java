@@ -88,9 +88,7 @@ class ManyPartitionsIT {
     }
 
     private static void settings(BrokerProcess broker) {
-        broker.with("auto.leader.rebalance.enable", "false")
-                .withJvmOptions("-Xmx" + HEAP)
-                .withPatience(LIMIT);
+        broker.withJvmOptions("-Xmx" + HEAP).withPatience(LIMIT);
     }
 
     private interface Step {

@@ -93,7 +93,7 @@ class MigrationIT {
     }
 
     private static void settings(BrokerProcess broker) {
-        broker.with("auto.leader.rebalance.enable", "false").with("min.insync.replicas", "2");
+        broker.with("min.insync.replicas", "2");
     }
 
     private static void restartEach(Cluster cluster, ClusterView view, Consumer<BrokerProcess> change) {

@@ -56,9 +56,7 @@ class NetworkPartitionIT {
     }
 
     private static void settings(BrokerProcess broker) {
-        broker.with("auto.leader.rebalance.enable", "false")
-                .with("zookeeper.session.timeout.ms", "6000")
-                .with("replica.lag.time.max.ms", "4000");
+        broker.with("zookeeper.session.timeout.ms", "6000").with("replica.lag.time.max.ms", "4000");
     }
 
     @AfterEach

@@ -27,14 +27,7 @@ class RollingLeaderFailureIT {
     @ParameterizedTest
     @MethodSource(Cluster.STORES)
     void clientsContinueWhileLeadersAreKilledAndRestarted(StoreKind store) throws Exception {
-        try (Cluster cluster = Cluster.start(
-                        store,
-                        "RollingLeaderFailure",
-                        broker -> broker.with("auto.leader.rebalance.enable", "false"),
-                        1,
-                        2,
-                        3,
-                        4);
+        try (Cluster cluster = Cluster.start(store, "RollingLeaderFailure", broker -> {}, 1, 2, 3, 4);
                 ClusterView view = new ClusterView("RollingLeaderFailureIT", cluster)) {
             cluster.prepareForTwoDeaths();
             TopicPartition a = view.create("A", List.of(1, 2, 3), Map.of());

@@ -145,6 +145,8 @@ class TierRestoreIT {
     }
 
     private static void loseDisks(Cluster cluster, boolean keepsMetadata) throws IOException {
+        // No survivor takes over: it would upload the last records once more, in another segment.
+        cluster.ids().forEach(id -> cluster.broker(id).pause());
         cluster.ids().forEach(id -> cluster.broker(id).kill9());
         for (int id : cluster.ids()) {
             LostMetadataIT.delete(cluster.broker(id).data());

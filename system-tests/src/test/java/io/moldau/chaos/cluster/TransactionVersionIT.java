@@ -50,7 +50,7 @@ class TransactionVersionIT {
     private final Path end = cluster.broker(1).directory().resolveSibling("end");
 
     private static void settings(BrokerProcess broker) {
-        broker.with("auto.leader.rebalance.enable", "false").with("moldau.transaction.version", "2");
+        broker.with("moldau.transaction.version", "2");
     }
 
     @AfterEach

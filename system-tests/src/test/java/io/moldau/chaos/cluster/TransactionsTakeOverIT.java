@@ -41,9 +41,7 @@ class TransactionsTakeOverIT {
     private final List<KafkaProducer<String, String>> producers = new ArrayList<>();
 
     private static void settings(BrokerProcess broker) {
-        broker.with("auto.leader.rebalance.enable", "false")
-                .with("offsets.topic.num.partitions", "1")
-                .with("transaction.state.log.num.partitions", "1");
+        broker.with("offsets.topic.num.partitions", "1").with("transaction.state.log.num.partitions", "1");
     }
 
     @AfterEach

@@ -53,7 +53,6 @@ class ZooKeeperFaultIT {
                     BrokerKind.underTest(),
                     id,
                     broker -> broker.with("zookeeper.connect", link.address())
-                            .with("auto.leader.rebalance.enable", "false")
                             .with("zookeeper.session.timeout.ms", Integer.toString(SESSION_MS)));
         }
         view = new ClusterView("ZooKeeperFaultIT", cluster);

@@ -66,7 +66,6 @@ class ShareFailoverIT {
                 .with("group.share.session.timeout.ms", "10000")
                 .with("group.share.min.record.lock.duration.ms", Integer.toString(LOCK_MS))
                 .with("group.share.record.lock.duration.ms", Integer.toString(LOCK_MS))
-                .with("auto.leader.rebalance.enable", "false")
                 .with("replica.lag.time.max.ms", "60000")
                 .with("offsets.topic.replication.factor", "3")
                 .with("offsets.topic.num.partitions", "1")

@@ -197,7 +197,6 @@ class ScriptsIT {
     private static void settings(BrokerProcess broker) {
         broker.with("log.retention.minutes", "9000")
                 .with("log.roll.ms", "600000000")
-                .with("auto.leader.rebalance.enable", "false")
                 .with("replica.fetch.max.bytes", "20000") // so that a throttle has something to delay
                 .with("group.initial.rebalance.delay.ms", "0")
                 .with("offsets.topic.num.partitions", "3")
