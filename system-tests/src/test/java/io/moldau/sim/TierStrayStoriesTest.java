@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,10 +109,7 @@ class TierStrayStoriesTest {
         assertThat(inBucket().endOffset()).isEqualTo(second.manifest().endOffset());
 
         // The replaced log has all its records in the bucket.
-        commands.adopt(commands.strays().stream()
-                .filter(StoredLog::continuesInBucket)
-                .findFirst()
-                .orElseThrow());
+        commands.adopt(stray(StoredLog::continuesInBucket));
 
         readUpTo("orders", second.manifest().endOffset());
         assertThat(remote().segments()).isEqualTo(second.segments());
@@ -144,12 +142,35 @@ class TierStrayStoriesTest {
         damageOldestSegment(broker);
         world.runUntil(() -> world.endOffset("orders", 0) == before.manifest().endOffset(), LIMIT_MS, "a leader");
 
-        assertAdoptionKeepsTheOldest(
-                commands.strays().stream()
-                        .filter(each -> each.startOffset() > 0)
-                        .findFirst()
-                        .orElseThrow(),
-                before);
+        assertAdoptionKeepsTheOldest(stray(each -> each.startOffset() > 0), before);
+    }
+
+    @Test
+    void adoptingTheReplacedLogAgainBringsItsStartBack() {
+        begin(1);
+        keepOnDisk();
+        write();
+        write();
+        write();
+        long uploaded = remote().manifest().endOffset();
+        damageOldestSegment(world.broker(1));
+        world.runUntil(() -> world.endOffset("orders", 0) == uploaded, LIMIT_MS, "a leader");
+        write();
+        long end = world.endOffset("orders", 0);
+        commands.adopt(stray(each -> each.startOffset() > 0));
+        commands.confirm();
+        write();
+
+        commands.adopt(stray(each -> each.continuesInBucket() && each.endOffset() == end));
+        commands.confirm();
+        world.runFor(2_000);
+
+        assertThat(remote().manifest().startOffset()).isZero();
+        readUpTo("orders", end);
+    }
+
+    private StoredLog stray(Predicate<StoredLog> wanted) {
+        return commands.strays().stream().filter(wanted).findFirst().orElseThrow();
     }
 
     @Test
@@ -163,10 +184,7 @@ class TierStrayStoriesTest {
         SimNode broker = world.broker(1);
         damageOldestSegment(broker);
         world.runUntil(() -> world.store().inSync(before.partition()).size() == 2, LIMIT_MS, "both replicas");
-        StoredLog stray = commands.strays().stream()
-                .filter(each -> each.startOffset() > 0)
-                .findFirst()
-                .orElseThrow();
+        StoredLog stray = stray(each -> each.startOffset() > 0);
 
         world.bucket().inject(BucketFault.FAILING, request -> request.kind().writes());
         commands.adopt(stray);
@@ -383,8 +401,9 @@ class TierStrayStoriesTest {
         assertThat(commands.strays()).isEmpty();
     }
 
-    @Test
-    void aFailoverRightAfterAnAdoptionKeepsAStartBeforeTheManifests() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFailoverRightAfterAnAdoptionKeepsAStartBeforeTheManifests(boolean isConfirmedAtOnce) {
         begin(2);
         write();
         write();
@@ -403,6 +422,9 @@ class TierStrayStoriesTest {
         world.bucket().inject(BucketFault.FAILING, request -> request.kind().writes());
         commands.adopt(oldest);
         awaitBothInSync();
+        if (isConfirmedAtOnce) {
+            commands.confirm();
+        }
         world.broker(world.store().leader(before.partition())).hold();
         world.bucket().heal();
         write();

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  *     replica may begin to rely on them
  * @param era of the bucket's writer, in which a leader has last compared the segments with its log
  * @param assumedStart the start, if a leader with an empty log has taken it from the oldest object and knows of no order
- *     for it, or if the manifest that could tell is lost; otherwise 0
+ *     for it, if it is that of an adopted log, or if the manifest that could tell is lost; otherwise 0
  */
 public record Manifest(
         int version,

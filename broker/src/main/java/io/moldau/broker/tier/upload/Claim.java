@@ -247,9 +247,18 @@ final class Claim implements Duty {
                 && startsElsewhere(found);
     }
 
-    /** Whether the disk has records whose objects were lost with an earlier manifest. */
+    /** Whether the log has records below a start that no user has ordered. An adopted one may have them in a stray. */
     private boolean hasLostHead(Manifest found) {
-        return log.localStartOffset() < Math.min(found.assumedStart(), log.endOffset());
+        long start = replica.partition().continuity().isAdopted() ? log.logStartOffset() : log.localStartOffset();
+        return start < Math.min(found.assumedStart(), log.endOffset());
+    }
+
+    /** The later start of an adopted log is no order for the logs that it has replaced. */
+    private Manifest withAdoptedStart(Manifest found, Manifest next) {
+        return (log.config().isUnconfirmed() || replica.partition().continuity().isAdopted())
+                        && next.startOffset() > found.startOffset()
+                ? next.withAssumedStart(next.startOffset())
+                : next;
     }
 
     /** Whether the log may have other records than the bucket in the same leader epoch, which checksums would show. */
@@ -312,7 +321,8 @@ final class Claim implements Duty {
             long keptStart = common <= start ? start : found.startOffset();
             return cut.thenCompose(done -> setAside(found, diverged, common))
                     .thenApply(next -> listing(next, kept, common <= start ? -1 : common)
-                            .withOffsets(keptStart, end, found.epochs()));
+                            .withOffsets(keptStart, end, found.epochs()))
+                    .thenApply(next -> withAdoptedStart(found, next));
         });
     }
 
@@ -362,11 +372,12 @@ final class Claim implements Duty {
                             .toList();
                     // Stored on its own, so that the next round finds the pages and compares again.
                     return setAside(found.withSetAside(rest), others, common)
-                            .thenCompose(next -> manifests.write(listing(next, kept, unchangedEnd)
+                            .thenApply(next -> listing(next, kept, unchangedEnd)
                                     .withOffsets(
                                             Math.min(isOriginal ? start : listedStart, log.logStartOffset()),
                                             own.page().endOffset(),
-                                            own.epochs())))
+                                            own.epochs()))
+                            .thenCompose(next -> manifests.write(withAdoptedStart(found, next)))
                             .thenCompose(written -> agree(written, reach(own)));
                 }));
     }
