@@ -51,7 +51,7 @@ class EnumerationTest {
 
     /** Samples beyond those of {@link #longerSequences} on which a safeguard or an exemption depends. */
     @ParameterizedTest
-    @ValueSource(longs = {439, 825, 932, 1417, 1478})
+    @ValueSource(longs = {439, 825, 932, 1147, 1417, 1478})
     void hardSamples(long seed) {
         assertThatCode(sample(seed)::run).doesNotThrowAnyException();
     }

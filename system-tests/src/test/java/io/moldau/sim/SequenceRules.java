@@ -5,6 +5,7 @@ import static io.moldau.sim.SmallCluster.ID;
 import io.moldau.admin.StoredLog;
 import io.moldau.broker.partition.LostLogs;
 import io.moldau.broker.tier.bucket.Bucket;
+import io.moldau.broker.tier.bucket.TopicFile;
 import io.moldau.chaos.history.Value;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.report.health.HealthReport;
@@ -90,11 +91,19 @@ final class SequenceRules {
                 .filter(record -> blocked.stream().noneMatch(offset -> offset < record.offset()))
                 .toList();
         requireListed(setAside);
-        if (asksHealth || (setAside.isEmpty() && !isAlarmed())) {
+        if ((asksHealth || (setAside.isEmpty() && !isAlarmed())) && !isRestoreRefused(taken)) {
             requireReported(hidden.stream()
                     .filter(record -> !operations.isWrittenOff(record) || isInHole(record) || isLossNoted())
                     .toList());
         }
+    }
+
+    /** A new cluster knows of no topic, and the command has named the file that the bucket lacks. */
+    private boolean isRestoreRefused(Set<OperatorStep> taken) {
+        return taken.contains(OperatorStep.RESTORE_TOPIC)
+                && cluster.replicas().isEmpty()
+                && !isLossNoted()
+                && world.bucket().keys(Bucket.TOPICS).stream().noneMatch(key -> key.endsWith(TopicFile.NAME));
     }
 
     private boolean isLossNoted() {

@@ -68,8 +68,7 @@ final class Stored {
     }
 
     /**
-     * The logs of these topics in a bucket. What a manifest has set aside is a stray, and so is all in a directory without
-     * a manifest. An orphan waits for its deletion, and does not count.
+     * The logs of these topics in a bucket. A segment that is no part of its partition counts as a stray, also an orphan.
      */
     static List<Log> logs(SimObjectStore bucket, Set<String> topics) {
         Map<String, List<String>> objects = new LinkedHashMap<>();
@@ -88,9 +87,8 @@ final class Stored {
                 List<String> live = listed == null
                         ? List.of()
                         : listed.live().stream().map(listed::keyOf).toList();
-                List<String> aside = listed == null
-                        ? keys
-                        : listed.setAside().stream().map(listed::keyOf).toList();
+                List<String> aside =
+                        keys.stream().filter(key -> !live.contains(key)).toList();
                 logs.add(log(bucket, directory, partition, false, live));
                 logs.add(log(bucket, directory + "stray", partition, true, aside));
             }

@@ -13,8 +13,8 @@ import io.moldau.broker.tier.TieredReplica;
 import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.ManifestPage;
 import io.moldau.broker.tier.upload.Lineage;
-import io.moldau.broker.tier.upload.Orphans;
 import io.moldau.broker.tier.upload.Salvage;
+import io.moldau.broker.tier.upload.Sweep;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
@@ -115,7 +115,7 @@ record BucketStray(TieredReplica leader, Manifest.SetAside aside, DescribedLog d
                             "{} in {} is deleted: an operator has discarded it",
                             description.directory(),
                             description.logDir());
-                    return Orphans.sweep(leader).thenApply(swept -> true);
+                    return Sweep.after(leader, List.of(aside.page()), List.of()).thenApply(swept -> true);
                 }));
     }
 

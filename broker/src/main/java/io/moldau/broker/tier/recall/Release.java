@@ -15,8 +15,8 @@ import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.RemotePartition;
 import io.moldau.broker.tier.upload.DiskProof;
 import io.moldau.broker.tier.upload.Lineage;
-import io.moldau.broker.tier.upload.Orphans;
 import io.moldau.broker.tier.upload.Salvage;
+import io.moldau.broker.tier.upload.Sweep;
 import io.moldau.config.RemoteConfig;
 import io.moldau.config.TopicTiering;
 import io.moldau.protocol.api.ErrorCode;
@@ -151,7 +151,7 @@ public final class Release implements Duty {
                             ? completedFuture(onReleased())
                             : empty(Manifest.empty(replica.ports().clusterId(), 0)));
         } else if (manifest.segmentCount() == 0) {
-            return repeats ? empty(manifest) : sweep();
+            return repeats ? empty(manifest) : sweep(manifest);
         }
         job.begin();
         job.remaining(0);
@@ -237,12 +237,12 @@ public final class Release implements Duty {
                 .thenCompose(written -> {
                     manifests.release();
                     replica.log().tier().setUploadedEnd(LogTier.UNKNOWN);
-                    return sweep();
+                    return sweep(manifest);
                 });
     }
 
-    private CompletableFuture<Boolean> sweep() {
-        return Orphans.sweep(replica).thenApply(swept -> onReleased());
+    private CompletableFuture<Boolean> sweep(Manifest emptied) {
+        return Sweep.after(replica, emptied.pages(), emptied.segments()).thenApply(swept -> onReleased());
     }
 
     private boolean onReleased() {

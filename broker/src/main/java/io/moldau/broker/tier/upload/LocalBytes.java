@@ -50,18 +50,20 @@ final class LocalBytes implements VirtualFile {
     static CompletableFuture<Boolean> hasAll(TieredReplica replica, List<RemoteSegment> segments) {
         CompletableFuture<Boolean> all = completedFuture(true);
         for (RemoteSegment each : segments) {
-            all = all.thenCompose(soFar -> {
-                Log log = replica.log();
-                if (!soFar
-                        || replica.hasEnded()
-                        || !new OffsetRange(log.localStartOffset(), log.endOffset()).contains(each.offsets())) {
-                    return completedFuture(false);
-                }
-                var local = new LocalBytes(replica, each.offsets());
-                return local.whileOpen(local::checksum).thenApply(crc -> crc == each.crc32c());
-            });
+            all = all.thenCompose(
+                    soFar -> soFar ? has(replica, each.offsets(), each.crc32c()) : completedFuture(false));
         }
         return all;
+    }
+
+    /** Whether the replica's disk has these offsets, in bytes with this CRC-32C. */
+    static CompletableFuture<Boolean> has(TieredReplica replica, OffsetRange offsets, long crc32c) {
+        Log log = replica.log();
+        if (replica.hasEnded() || !new OffsetRange(log.localStartOffset(), log.endOffset()).contains(offsets)) {
+            return completedFuture(false);
+        }
+        var local = new LocalBytes(replica, offsets);
+        return local.whileOpen(local::checksum).thenApply(crc -> crc == crc32c);
     }
 
     /** Keeps the files open while work runs. Once only. */

@@ -1,26 +1,17 @@
 package io.moldau.broker.tier.upload;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import io.moldau.broker.tier.Duty;
 import io.moldau.broker.tier.TieredReplica;
 import io.moldau.broker.tier.bucket.Manifest;
-import io.moldau.broker.tier.bucket.ManifestPage;
-import io.moldau.broker.tier.bucket.ObjectStore;
-import io.moldau.broker.tier.bucket.RemotePartition;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sweep: deletes the objects and unfinished uploads of which the manifest proves that no manifest will list them (see
- * {@link ObjectNames}), and nothing else. The proof holds for any reader, so a former leader sweeps after its own failed
- * upload, which its successor may have missed.
+ * Decides when a {@link Sweep} runs. A former leader also sweeps after its own failed upload, which its successor may have
+ * missed.
  */
-public final class Orphans implements Duty {
+final class Orphans implements Duty {
     /** The pauses of a repetition between two sweeps without a cause: a day by default. */
     static final int RARE_PAUSES = 144;
 
@@ -77,7 +68,7 @@ public final class Orphans implements Duty {
         }
         return turn.take(
                 0,
-                () -> sweep(replica, onMissing).thenRun(() -> {
+                () -> Sweep.run(replica, List.of(), onMissing).thenRun(() -> {
                     repeats &= requested;
                     requested = false;
                     sweptMs = nowMs;
@@ -90,62 +81,5 @@ public final class Orphans implements Duty {
     @Override
     public boolean isWaiting() {
         return turn.isAwaited();
-    }
-
-    /**
-     * Sweeps once, within a step of any duty. The manifest is read last: an earlier one may since have been deleted, and
-     * its generations begun anew.
-     */
-    public static CompletableFuture<Void> sweep(TieredReplica replica) {
-        return sweep(replica, () -> {});
-    }
-
-    private static CompletableFuture<Void> sweep(TieredReplica replica, Runnable onMissing) {
-        RemotePartition objects = replica.objects();
-        return objects.listAll()
-                .thenCompose(keys -> objects.bucket()
-                        .call(store -> store.unfinished(objects.directory()))
-                        .thenCompose(unfinished -> replica.manifests()
-                                .read()
-                                .thenCompose(manifest -> manifest != null
-                                                && manifest.clusterId()
-                                                        .equals(replica.ports().clusterId())
-                                        ? sweep(replica.objects(), manifest, keys, unfinished, onMissing)
-                                        : completedFuture(null))));
-    }
-
-    private static CompletableFuture<Void> sweep(
-            RemotePartition objects,
-            Manifest manifest,
-            List<String> keys,
-            List<ObjectStore.Unfinished> unfinished,
-            Runnable onMissing) {
-        List<ManifestPage> pages = Stream.concat(
-                        manifest.pages().stream(), manifest.setAside().stream().map(Manifest.SetAside::page))
-                .toList();
-        CompletableFuture<Void> swept = objects.segmentsOf(pages).thenCompose(older -> {
-            Set<String> listed = new HashSet<>();
-            pages.forEach(page -> listed.add(objects.key(page.name())));
-            Stream.concat(older.stream(), manifest.segments().stream())
-                    .forEach(each -> listed.addAll(objects.keysOf(each)));
-            if (keys.stream().filter(listed::contains).count() < listed.size()) {
-                onMissing.run();
-            }
-            List<String> orphans = keys.stream()
-                    .filter(key -> !listed.contains(key) && isDecided(objects, manifest, key))
-                    .toList();
-            return orphans.isEmpty() ? completedFuture(null) : objects.bucket().call(store -> store.delete(orphans));
-        });
-        for (ObjectStore.Unfinished upload : unfinished) {
-            if (isDecided(objects, manifest, upload.key())) {
-                swept = swept.thenCompose(before -> objects.bucket().call(store -> store.abort(upload)));
-            }
-        }
-        return swept;
-    }
-
-    private static boolean isDecided(RemotePartition objects, Manifest manifest, String key) {
-        return ObjectNames.isDecidedBy(
-                manifest, key.substring(objects.directory().length()));
     }
 }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Describes segments that no manifest lists from their objects, and writes again what they lack. On the partition's loop;
- * for one {@link Salvage}.
+ * for one {@link Salvage} or {@link Sweep}.
  */
 final class UnlistedSegments {
     private final TieredReplica replica;

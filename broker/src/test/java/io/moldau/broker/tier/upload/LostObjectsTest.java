@@ -270,6 +270,32 @@ class LostObjectsTest {
                 .containsExactly(leader.local(2, 4));
     }
 
+    /** An upload lands after its manifest's successors, whose leader has other records there, or none. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 5})
+    void anOrphanWithoutAnotherCopyIsSetAside(int otherRecords) {
+        leader.segments(2);
+        byte[] old = bucket.bytes(MANIFEST);
+        leader.segments(2);
+        String late = leader.remoteSegments().get(1).name();
+        byte[] records = bucket.bytes(DIRECTORY + late + ".log");
+        leader.follow(1);
+        bucket.put(MANIFEST, old);
+        lose(late);
+        other.copy(leader, 2);
+        other.lead(1);
+        IntStream.range(0, otherRecords).forEach(each -> other.segments(1));
+
+        bucket.put(DIRECTORY + late + ".log", records);
+        timeline.advance(TieredBroker.RECHECK_MS + PASS_MS);
+
+        assertThat(other.manifest().setAside())
+                .flatMap(each -> other.segmentsOf(each.page()))
+                .map(each -> other.object(each, ".log"))
+                .containsExactly(leader.local(2, 4));
+        other.assertNoOrphans();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {".txnindex", "00-g2-", "01-g3-", "02-g4-"})
     void indexesOfTransactionsThatAreLostWithTheManifestAreRebuilt(String part) {
