@@ -1,10 +1,10 @@
 package io.moldau.broker;
 
 import io.moldau.broker.api.ApiHandler;
-import io.moldau.broker.api.audit.CheckRecallHandler;
 import io.moldau.broker.api.audit.DescribeAuditHandler;
 import io.moldau.broker.api.audit.ReadReplicaHandler;
 import io.moldau.broker.api.audit.StartAuditHandler;
+import io.moldau.broker.api.tier.CheckRecallHandler;
 import io.moldau.broker.maintenance.audit.AuditMetric;
 import io.moldau.broker.maintenance.audit.AuditPorts;
 import io.moldau.broker.maintenance.audit.Auditor;

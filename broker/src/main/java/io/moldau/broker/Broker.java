@@ -1,10 +1,9 @@
 package io.moldau.broker;
 
 import io.moldau.broker.api.RequestDispatcher;
-import io.moldau.broker.api.cluster.TieringRules;
+import io.moldau.broker.api.configs.TieringRules;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.coordinator.group.GroupShard;
-import io.moldau.broker.inspect.snapshot.Snapshots;
 import io.moldau.broker.jobs.Jobs;
 import io.moldau.broker.log.store.OpeningProgress;
 import io.moldau.broker.metadata.FeatureLevels;
@@ -18,6 +17,7 @@ import io.moldau.broker.plugin.Plugin;
 import io.moldau.broker.security.SecurityView;
 import io.moldau.broker.security.acl.AuthorizerPort;
 import io.moldau.broker.security.acl.PluginAuthorizer;
+import io.moldau.broker.snapshot.Snapshots;
 import io.moldau.broker.telemetry.ClientMetrics;
 import io.moldau.broker.tier.bucket.Bucket;
 import io.moldau.broker.tier.bucket.ObjectStore;

@@ -1,7 +1,7 @@
 package io.moldau.broker;
 
 import io.moldau.broker.api.ApiHandler;
-import io.moldau.broker.api.cluster.AwaitMetadata;
+import io.moldau.broker.api.AwaitMetadata;
 import io.moldau.broker.jobs.Jobs;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataHistory;

@@ -1,6 +1,6 @@
 package io.moldau.broker;
 
-import io.moldau.broker.api.cluster.LogLevels;
+import io.moldau.broker.api.configs.LogLevels;
 import io.moldau.broker.inspect.query.SqlEngine;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.plugin.Plugins;

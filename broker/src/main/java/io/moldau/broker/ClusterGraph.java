@@ -1,32 +1,30 @@
 package io.moldau.broker;
 
 import io.moldau.broker.api.ApiHandler;
-import io.moldau.broker.api.cluster.AlterConfigPolicyPort;
-import io.moldau.broker.api.cluster.AlterConfigsHandler;
-import io.moldau.broker.api.cluster.AlterQuorumHandler;
-import io.moldau.broker.api.cluster.ConfigChanges;
-import io.moldau.broker.api.cluster.ConfigPolicy;
 import io.moldau.broker.api.cluster.DescribeBrokerHandler;
 import io.moldau.broker.api.cluster.DescribeClusterHandler;
-import io.moldau.broker.api.cluster.DescribeConfigsHandler;
-import io.moldau.broker.api.cluster.DescribeQuorumHandler;
-import io.moldau.broker.api.cluster.DescribeTopicPartitionsHandler;
-import io.moldau.broker.api.cluster.IncrementalAlterConfigsHandler;
-import io.moldau.broker.api.cluster.ListConfigResourcesHandler;
-import io.moldau.broker.api.cluster.Loggers;
-import io.moldau.broker.api.cluster.MetadataHandler;
-import io.moldau.broker.api.cluster.MigrateMetadataHandler;
-import io.moldau.broker.api.cluster.NamedResources;
-import io.moldau.broker.api.cluster.QuorumCalls;
 import io.moldau.broker.api.cluster.UpdateFeaturesHandler;
+import io.moldau.broker.api.configs.AlterConfigPolicyPort;
+import io.moldau.broker.api.configs.AlterConfigsHandler;
+import io.moldau.broker.api.configs.ConfigChanges;
+import io.moldau.broker.api.configs.ConfigPolicy;
+import io.moldau.broker.api.configs.DescribeConfigsHandler;
+import io.moldau.broker.api.configs.GroupAndClientConfigs;
+import io.moldau.broker.api.configs.IncrementalAlterConfigsHandler;
+import io.moldau.broker.api.configs.ListConfigResourcesHandler;
+import io.moldau.broker.api.configs.Loggers;
 import io.moldau.broker.api.control.EnvelopeHandler;
 import io.moldau.broker.api.control.ReadMetadataHandler;
+import io.moldau.broker.api.quorum.AlterQuorumHandler;
+import io.moldau.broker.api.quorum.DescribeQuorumHandler;
+import io.moldau.broker.api.quorum.MigrateMetadataHandler;
+import io.moldau.broker.api.quorum.QuorumCalls;
 import io.moldau.broker.api.security.AlterClientQuotasHandler;
 import io.moldau.broker.api.security.DescribeClientQuotasHandler;
+import io.moldau.broker.api.topics.DescribeTopicPartitionsHandler;
+import io.moldau.broker.api.topics.MetadataHandler;
 import io.moldau.broker.control.MembershipAlarms;
 import io.moldau.broker.coordinator.topics.InternalTopics;
-import io.moldau.broker.inspect.relations.Source;
-import io.moldau.broker.inspect.snapshot.MetadataRelations;
 import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.metadata.FormerBrokers;
 import io.moldau.broker.metadata.MetadataCache;
@@ -38,6 +36,8 @@ import io.moldau.broker.network.authentication.Listeners;
 import io.moldau.broker.network.authentication.OpenListeners;
 import io.moldau.broker.network.authentication.SecurityChanges;
 import io.moldau.broker.plugin.PluginChanges;
+import io.moldau.broker.snapshot.MetadataRelations;
+import io.moldau.broker.snapshot.Source;
 import io.moldau.controller.store.ConfigWriter;
 import java.util.List;
 import java.util.Optional;
@@ -57,7 +57,7 @@ record ClusterGraph(
         BrokerPorts ports = broker.ports();
         Configs configs = broker.configs();
         MetadataCache metadata = broker.metadata();
-        NamedResources named = new NamedResources(
+        GroupAndClientConfigs named = new GroupAndClientConfigs(
                 configs.ofGroups(),
                 configs.subscriptions(),
                 () -> features.inForce().offersKafka4());

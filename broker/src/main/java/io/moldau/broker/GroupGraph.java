@@ -1,48 +1,48 @@
 package io.moldau.broker;
 
 import io.moldau.broker.api.ApiHandler;
-import io.moldau.broker.api.cluster.AutoCreation;
-import io.moldau.broker.api.group.AlterShareGroupOffsetsHandler;
 import io.moldau.broker.api.group.ConsumerGroupDescribeHandler;
 import io.moldau.broker.api.group.ConsumerGroupHeartbeatHandler;
-import io.moldau.broker.api.group.CoordinatorChannel;
 import io.moldau.broker.api.group.DeleteGroupsHandler;
-import io.moldau.broker.api.group.DeleteShareGroupOffsetsHandler;
 import io.moldau.broker.api.group.DescribeCoordinatorsHandler;
 import io.moldau.broker.api.group.DescribeGroupsHandler;
-import io.moldau.broker.api.group.DescribeShareGroupOffsetsHandler;
 import io.moldau.broker.api.group.FindCoordinatorHandler;
 import io.moldau.broker.api.group.GroupCalls;
 import io.moldau.broker.api.group.GroupCoordinatorLookup;
 import io.moldau.broker.api.group.HeartbeatHandler;
 import io.moldau.broker.api.group.JoinGroupHandler;
-import io.moldau.broker.api.group.KeepShareStatesHandler;
 import io.moldau.broker.api.group.LeaveGroupHandler;
 import io.moldau.broker.api.group.ListGroupsHandler;
 import io.moldau.broker.api.group.OffsetCommitHandler;
 import io.moldau.broker.api.group.OffsetDeleteHandler;
 import io.moldau.broker.api.group.OffsetFetchHandler;
-import io.moldau.broker.api.group.ShareEnds;
-import io.moldau.broker.api.group.ShareGroupDescribeHandler;
-import io.moldau.broker.api.group.ShareGroupHeartbeatHandler;
 import io.moldau.broker.api.group.SyncGroupHandler;
 import io.moldau.broker.api.group.TxnOffsetCommitHandler;
 import io.moldau.broker.api.group.ZkOffsets;
-import io.moldau.broker.api.records.ListShareEndsHandler;
+import io.moldau.broker.api.share.AlterShareGroupOffsetsHandler;
+import io.moldau.broker.api.share.CoordinatorChannel;
+import io.moldau.broker.api.share.DeleteShareGroupOffsetsHandler;
+import io.moldau.broker.api.share.DescribeShareGroupOffsetsHandler;
+import io.moldau.broker.api.share.KeepShareStatesHandler;
+import io.moldau.broker.api.share.ListShareEndsHandler;
+import io.moldau.broker.api.share.ShareEnds;
+import io.moldau.broker.api.share.ShareGroupDescribeHandler;
+import io.moldau.broker.api.share.ShareGroupHeartbeatHandler;
+import io.moldau.broker.api.topics.AutoCreation;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
 import io.moldau.broker.coordinator.group.GroupShard;
 import io.moldau.broker.coordinator.group.consumer.ConsumerPorts;
-import io.moldau.broker.coordinator.group.share.SharePorts;
-import io.moldau.broker.inspect.relations.Source;
-import io.moldau.broker.inspect.snapshot.CoordinatorRelations;
+import io.moldau.broker.coordinator.group.share.ShareGroupPorts;
+import io.moldau.broker.coordinator.sharestate.ShareStateStore;
 import io.moldau.broker.metadata.DeletedTopics;
 import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.metrics.CoordinatorMetrics;
 import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.share.state.BatchingStateStore;
-import io.moldau.broker.share.state.ShareStateStore;
+import io.moldau.broker.snapshot.CoordinatorRelations;
+import io.moldau.broker.snapshot.Source;
 import io.moldau.protocol.runtime.Loop;
 import java.util.List;
 
@@ -71,7 +71,7 @@ final class GroupGraph implements Part {
                 broker.configs().groups()::of,
                 broker.config().settings().getInt("moldau.group.consumer.disconnect.timeout.ms"),
                 ports.jobThreads());
-        SharePorts shares = new SharePorts(
+        ShareGroupPorts shares = new ShareGroupPorts(
                 broker::image, features::inForce, broker.configs().groups()::share, consumers.disconnectTimeoutMs());
         this.kind = new GroupCoordinatorKind(broker.config().groups(), consumers, shares, ports.clock(), ports::random);
         this.shards = new Coordinators<>(kind, broker.config().coordinator(), ports.partitionLoops(), ports.clock());

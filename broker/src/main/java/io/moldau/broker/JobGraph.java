@@ -7,11 +7,11 @@ import io.moldau.broker.api.jobs.JobRelations;
 import io.moldau.broker.api.jobs.PlanScanHandler;
 import io.moldau.broker.api.jobs.ScanHandler;
 import io.moldau.broker.api.jobs.ScanStepHandler;
-import io.moldau.broker.inspect.relations.Source;
 import io.moldau.broker.maintenance.scan.ReplicaScanner;
 import io.moldau.broker.maintenance.scan.ScanContext;
 import io.moldau.broker.maintenance.scan.Scans;
 import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.snapshot.Source;
 import java.util.List;
 
 /** The part of a broker's graph that offers its jobs to clients, and runs scans. */

@@ -1,7 +1,7 @@
 package io.moldau.broker;
 
-import io.moldau.broker.inspect.snapshot.Snapshots;
 import io.moldau.broker.metrics.MetricTable;
+import io.moldau.broker.snapshot.Snapshots;
 import io.moldau.protocol.runtime.Alarms;
 
 /**

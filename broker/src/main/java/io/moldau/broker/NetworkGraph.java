@@ -1,6 +1,5 @@
 package io.moldau.broker;
 
-import io.moldau.broker.inspect.relations.Source;
 import io.moldau.broker.metrics.ApiMetrics;
 import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.metrics.NetworkMetrics;
@@ -14,6 +13,7 @@ import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.plugin.Plugin;
 import io.moldau.broker.quota.CallbackUpdates;
 import io.moldau.broker.quota.QuotaCallbackPort;
+import io.moldau.broker.snapshot.Source;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,8 +2,8 @@ package io.moldau.broker;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.coordinator.Coordinators;
-import io.moldau.broker.inspect.relations.Source;
 import io.moldau.broker.metrics.MetricTable;
+import io.moldau.broker.snapshot.Source;
 import java.util.List;
 
 /**

@@ -1,11 +1,11 @@
 package io.moldau.broker;
 
-import io.moldau.broker.inspect.relations.Source;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.metrics.PluginMetrics;
 import io.moldau.broker.metrics.PluginRelations;
 import io.moldau.broker.plugin.PluginChanges;
+import io.moldau.broker.snapshot.Source;
 import java.util.List;
 
 /** The part of a broker's graph that watches its plug-ins, and tells them of changed settings. */

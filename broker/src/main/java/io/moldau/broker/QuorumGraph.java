@@ -2,9 +2,9 @@ package io.moldau.broker;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.RequestDispatcher;
-import io.moldau.broker.api.cluster.QuorumCalls;
 import io.moldau.broker.api.control.QuorumOnly;
 import io.moldau.broker.api.control.QuorumSendHandler;
+import io.moldau.broker.api.quorum.QuorumCalls;
 import io.moldau.broker.api.security.RefusedApi;
 import io.moldau.broker.control.CalledHosts;
 import io.moldau.broker.control.QuorumChannels;

@@ -1,17 +1,17 @@
 package io.moldau.broker;
 
 import io.moldau.broker.api.ApiHandler;
-import io.moldau.broker.api.remote.DescribeRemoteClusterHandler;
-import io.moldau.broker.api.remote.DescribeRemoteTopicsHandler;
-import io.moldau.broker.api.remote.OwnBucketHandler;
-import io.moldau.broker.api.remote.RestoreTopicHandler;
-import io.moldau.broker.api.remote.RestoringCluster;
+import io.moldau.broker.api.tier.DescribeRemoteClusterHandler;
+import io.moldau.broker.api.tier.DescribeRemoteTopicsHandler;
+import io.moldau.broker.api.tier.OwnBucketHandler;
+import io.moldau.broker.api.tier.RestoreTopicHandler;
+import io.moldau.broker.api.tier.RestoringCluster;
 import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.security.acl.AclFeed;
 import io.moldau.broker.tier.bucket.Bucket;
 import io.moldau.broker.tier.bucket.BucketUse;
+import io.moldau.broker.tier.restore.BucketDescriber;
 import io.moldau.broker.tier.restore.ClusterState;
-import io.moldau.broker.tier.restore.Descriptions;
 import io.moldau.broker.tier.restore.ForgottenTopics;
 import io.moldau.broker.tier.restore.RemoteTopics;
 import io.moldau.broker.tier.restore.TopicFiles;
@@ -48,7 +48,7 @@ record RestoreGraph(List<ApiHandler<?>> handlers) implements Part {
                 broker.metadata(),
                 new BucketUse(ports.store(), broker.loop()));
         if (topics != null) {
-            Descriptions.keep(
+            BucketDescriber.keep(
                     topics.bucket(),
                     new ClusterState(
                             topicFiles(broker),

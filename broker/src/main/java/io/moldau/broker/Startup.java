@@ -171,7 +171,7 @@ final class Startup {
         stored.listen((entity, settings) -> settings.ifPresent(applied -> feed.track(entity)));
         return StartupSteps.<Boolean>call(done -> membership.watch(feed, () -> done.accept(true, null)))
                 .thenRun(() -> refuseKafkasTiering(stored))
-                .thenCompose(known -> Neighbours.completed(config, ports))
+                .thenCompose(known -> KafkaVersionCheck.completed(config, ports))
                 .thenCompose(file -> Configs.of(brokerId, file, stored, ports.store())
                         .followNamed(membership)
                         .reencodePasswords(brokerId, ports))
@@ -184,7 +184,7 @@ final class Startup {
                                     configs,
                                     ports,
                                     security.listeners().interBroker());
-                            return Neighbours.check(context).thenApply(supported -> {
+                            return KafkaVersionCheck.check(context).thenApply(supported -> {
                                 Broker broker =
                                         new Broker(context, security, feed, store, storeMetrics, membership, quorum);
                                 created.accept(broker);

@@ -4,14 +4,14 @@ import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.stray.AlterStrayHandler;
 import io.moldau.broker.api.stray.DescribeStraysHandler;
 import io.moldau.broker.api.stray.OverridePartitionHandler;
-import io.moldau.broker.inspect.relations.Source;
-import io.moldau.broker.inspect.snapshot.StrayRelations;
 import io.moldau.broker.log.store.StrayFiles;
 import io.moldau.broker.maintenance.stray.StrayAlarm;
 import io.moldau.broker.maintenance.stray.StrayChanges;
 import io.moldau.broker.maintenance.stray.StrayContext;
 import io.moldau.broker.maintenance.stray.Strays;
 import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.snapshot.OwnershipRelations;
+import io.moldau.broker.snapshot.Source;
 import io.moldau.broker.tier.TierShard;
 import io.moldau.controller.active.Controller;
 import java.util.List;
@@ -58,6 +58,6 @@ record StrayGraph(BrokerContext broker, LogGraph logs, Controller controller, Li
                 broker.ports().background(),
                 broker.loop(),
                 broker.ports().clock());
-        return StrayRelations.sources(broker.id(), files::find, controller::image);
+        return OwnershipRelations.sources(broker.id(), files::find, controller::image);
     }
 }

@@ -3,7 +3,7 @@ package io.moldau.broker;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.telemetry.GetTelemetrySubscriptionsHandler;
 import io.moldau.broker.api.telemetry.PushTelemetryHandler;
-import io.moldau.broker.inspect.relations.Source;
+import io.moldau.broker.snapshot.Source;
 import io.moldau.broker.telemetry.Telemetry;
 import io.moldau.broker.telemetry.TelemetryRelations;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.moldau.broker;
 
-import io.moldau.broker.api.cluster.TieringRules;
-import io.moldau.broker.inspect.relations.Source;
-import io.moldau.broker.inspect.snapshot.DiskGrowth;
+import io.moldau.broker.api.configs.TieringRules;
 import io.moldau.broker.metrics.MetricTable;
+import io.moldau.broker.snapshot.DiskGrowth;
+import io.moldau.broker.snapshot.Source;
 import io.moldau.broker.tier.watch.MissingBucket;
 import io.moldau.broker.tier.watch.TierAlarms;
 import io.moldau.broker.tier.watch.TierMetrics;

@@ -16,13 +16,13 @@ import io.moldau.broker.coordinator.txn.TransactionCoordinatorKind;
 import io.moldau.broker.coordinator.txn.TransactionCoordinatorLookup;
 import io.moldau.broker.coordinator.txn.TransactionMarkerSender;
 import io.moldau.broker.coordinator.txn.TransactionVerifier;
-import io.moldau.broker.inspect.relations.Source;
-import io.moldau.broker.inspect.snapshot.CoordinatorRelations;
 import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.metadata.ProducerIds;
 import io.moldau.broker.metrics.CoordinatorMetrics;
 import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.snapshot.CoordinatorRelations;
+import io.moldau.broker.snapshot.Source;
 import io.moldau.config.BrokerConfig;
 import java.util.List;
 

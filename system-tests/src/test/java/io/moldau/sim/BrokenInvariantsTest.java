@@ -5,9 +5,9 @@ import static io.moldau.sim.RuledCluster.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.inspect.relations.Catalog;
-import io.moldau.broker.inspect.relations.Source;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.relations.Row;
+import io.moldau.broker.snapshot.Source;
 import io.moldau.controller.store.ControllerEpochNode;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;

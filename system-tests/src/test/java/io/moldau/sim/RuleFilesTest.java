@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.RelationGraph;
 import io.moldau.broker.inspect.relations.Gathered;
-import io.moldau.broker.inspect.relations.Source;
 import io.moldau.broker.security.acl.Permission;
+import io.moldau.broker.snapshot.Source;
 import io.moldau.controller.store.RulesNode;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.protocol.api.ApiKey;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
 import io.moldau.broker.coordinator.group.Replays;
-import io.moldau.broker.share.state.ShareState;
+import io.moldau.broker.coordinator.sharestate.ShareState;
 import io.moldau.consumer.ConsumerRecord;
 import io.moldau.consumer.ShareRecord;
 import io.moldau.protocol.api.TopicPartition;

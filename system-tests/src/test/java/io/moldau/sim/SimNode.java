@@ -3,7 +3,7 @@ package io.moldau.sim;
 import io.moldau.broker.Broker;
 import io.moldau.broker.BrokerPorts;
 import io.moldau.broker.StartupException;
-import io.moldau.broker.api.cluster.LogLevels;
+import io.moldau.broker.api.configs.LogLevels;
 import io.moldau.broker.inspect.query.SqlEngine;
 import io.moldau.broker.plugin.Plugins;
 import io.moldau.config.BrokerConfig;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.maintenance.recover.Inventories;
 import io.moldau.broker.maintenance.recover.Plan;
-import io.moldau.broker.maintenance.recover.Reconciliation;
+import io.moldau.broker.maintenance.recover.TreeCorrection;
 import io.moldau.broker.maintenance.recover.TreeWrites;
 import io.moldau.config.BrokerConfig;
 import io.moldau.controller.store.MemoryTree;
@@ -32,7 +32,7 @@ final class SimRecovery {
         for (SimNode node : world.brokers()) {
             inventories.add(Inventories.take(List.copyOf(node.disks()), node.id(), false, nowMs));
         }
-        Plan plan = new Reconciliation(BrokerConfig.of(Map.of()), inventories, Map.of(), nowMs).recover(present);
+        Plan plan = new TreeCorrection(BrokerConfig.of(Map.of()), inventories, Map.of(), nowMs).recover(present);
         for (List<StoreOp> transaction : TreeWrites.between(present, plan.nodes())) {
             assertThat(store.commit(transaction, store.newSession()).error()).isEmpty();
         }

@@ -1,6 +1,6 @@
 package io.moldau.plugins;
 
-import io.moldau.broker.plugin.Lanes;
+import io.moldau.broker.plugin.PluginLanes;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * half as many lanes as there are threads can hang before another has to wait. Lanes that wait take turns. Any thread;
  * the lock is never held while a plug-in runs.
  */
-final class LaneThreads implements Lanes, AutoCloseable {
+final class LaneThreads implements PluginLanes, AutoCloseable {
 
     static final int MAX_WAITING_IN_LANE = 10_000;
     static final int MAX_WAITING = 100_000;

@@ -1,7 +1,7 @@
 package io.moldau.plugins;
 
-import io.moldau.broker.api.cluster.AlterConfigPolicyPort;
-import io.moldau.broker.api.cluster.CreateTopicPolicyPort;
+import io.moldau.broker.api.configs.AlterConfigPolicyPort;
+import io.moldau.broker.api.topics.CreateTopicPolicyPort;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.PluginConfig;
 import io.moldau.controller.policy.NewTopic;

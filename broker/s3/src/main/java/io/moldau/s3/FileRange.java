@@ -1,14 +1,14 @@
 package io.moldau.s3;
 
 import io.moldau.broker.log.disk.DiskFile;
-import io.moldau.broker.tier.store.Request;
+import io.moldau.broker.tier.store.StoreRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 
 /** The bytes of the caller's file that a request transfers, through small buffers. */
-record FileRange(Request request, DiskFile file, long position, long bytes) {
+record FileRange(StoreRequest request, DiskFile file, long position, long bytes) {
     private static final int BUFFER_BYTES = 64 << 10;
 
     /** At most {@code size} bytes, from {@code offset} in this range on. */

@@ -1,7 +1,7 @@
 package io.moldau.s3;
 
 import io.moldau.broker.tier.bucket.ObjectStore;
-import io.moldau.broker.tier.store.Request;
+import io.moldau.broker.tier.store.StoreRequest;
 import io.moldau.s3.S3Connection.Refusal;
 import java.io.IOException;
 import java.util.List;
@@ -24,7 +24,7 @@ record Probe(@Nullable String defect, boolean revives, boolean bare) {
      * Writes and deletes an object that no one else uses. Throws if that shows nothing, and if the store refuses a write
      * whose condition holds: a lost answer has the same effect, so the next write probes again.
      */
-    static Probe run(S3Objects objects, Request request, String key) throws IOException {
+    static Probe run(S3Objects objects, StoreRequest request, String key) throws IOException {
         Trial trial = new Trial(objects, request, key);
         trial.accepts(null);
         ObjectStore.Content read = objects.get(request, key);
@@ -68,7 +68,7 @@ record Probe(@Nullable String defect, boolean revives, boolean bare) {
         return version.endsWith("\"") ? version : '"' + version + '"';
     }
 
-    private record Trial(S3Objects objects, Request request, String key) {
+    private record Trial(S3Objects objects, StoreRequest request, String key) {
 
         boolean accepts(@Nullable String version) throws IOException {
             byte[] body = {'1'};

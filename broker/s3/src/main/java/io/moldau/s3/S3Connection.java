@@ -1,7 +1,7 @@
 package io.moldau.s3;
 
-import io.moldau.broker.tier.store.Lanes;
-import io.moldau.broker.tier.store.Request;
+import io.moldau.broker.tier.store.StoreLanes;
+import io.moldau.broker.tier.store.StoreRequest;
 import io.moldau.config.StoreConfig;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,7 +42,7 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
  * instead, and so close the segment that it reads. Safe from any thread.
  */
 final class S3Connection implements AutoCloseable {
-    private static final ThreadLocal<Request> CURRENT = new ThreadLocal<>();
+    private static final ThreadLocal<StoreRequest> CURRENT = new ThreadLocal<>();
 
     private final StoreConfig config;
     private final SdkHttpClient http;
@@ -81,7 +81,7 @@ final class S3Connection implements AutoCloseable {
             sockets.tlsTrustManagersProvider(() -> trust);
         }
         this.http = sockets.maxConnections(
-                        Lanes.SMALL_THREADS + config.downloads() + config.uploads() * UploadInParts.THREADS)
+                        StoreLanes.SMALL_THREADS + config.downloads() + config.uploads() * UploadInParts.THREADS)
                 .connectionTimeout(silence.dividedBy(2).plusMillis(1))
                 .socketTimeout(silence)
                 .expectContinueEnabled(false)
@@ -180,7 +180,7 @@ final class S3Connection implements AutoCloseable {
      *
      * @throws Refusal if the store has answered with an error
      */
-    <T> T send(Request request, Function<S3Client, T> call) throws IOException {
+    <T> T send(StoreRequest request, Function<S3Client, T> call) throws IOException {
         request.requireOpen();
         CURRENT.set(request);
         try {

@@ -6,7 +6,7 @@ import io.moldau.broker.tier.bucket.ObjectStore.Entry;
 import io.moldau.broker.tier.bucket.ObjectStore.Page;
 import io.moldau.broker.tier.bucket.ObjectStore.Unfinished;
 import io.moldau.broker.tier.store.Lane;
-import io.moldau.broker.tier.store.Request;
+import io.moldau.broker.tier.store.StoreRequest;
 import io.moldau.s3.S3Connection.Refusal;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
@@ -50,7 +50,7 @@ final class S3Objects implements AutoCloseable {
     }
 
     @Nullable
-    Content get(Request request, String key) throws IOException {
+    Content get(StoreRequest request, String key) throws IOException {
         var answer = open(request, key, null);
         if (answer == null) {
             return null;
@@ -65,7 +65,7 @@ final class S3Objects implements AutoCloseable {
 
     /** As {@link ObjectStore#putIf}; without a version, in any case. */
     @Nullable
-    String put(Request request, String key, byte[] bytes, @Nullable String version) throws IOException {
+    String put(StoreRequest request, String key, byte[] bytes, @Nullable String version) throws IOException {
         Probe fit = requireFit(request);
         if (version == null || version.equals(ObjectStore.ABSENT)) {
             return write(request, key, bytes, checksum(bytes), version);
@@ -109,7 +109,7 @@ final class S3Objects implements AutoCloseable {
         answer.close();
     }
 
-    Page list(Request request, String prefix, boolean deep, @Nullable String from) throws IOException {
+    Page list(StoreRequest request, String prefix, boolean deep, @Nullable String from) throws IOException {
         var answer = s3.send(
                 request,
                 client -> client.listObjectsV2(list -> list.bucket(s3.bucket())
@@ -137,7 +137,7 @@ final class S3Objects implements AutoCloseable {
         return new Page(objects, directories, answer.isTruncated() ? answer.nextContinuationToken() : null);
     }
 
-    void delete(Request request, List<String> keys) throws IOException {
+    void delete(StoreRequest request, List<String> keys) throws IOException {
         for (int from = 0; from < keys.size(); from += MAX_DELETED_KEYS) {
             List<ObjectIdentifier> some = keys.subList(from, Math.min(keys.size(), from + MAX_DELETED_KEYS)).stream()
                     .map(key -> ObjectIdentifier.builder().key(s3.absolute(key)).build())
@@ -156,11 +156,11 @@ final class S3Objects implements AutoCloseable {
         }
     }
 
-    List<Unfinished> unfinished(Request request, String prefix) throws IOException {
+    List<Unfinished> unfinished(StoreRequest request, String prefix) throws IOException {
         return unfinished(request, prefix, false);
     }
 
-    private List<Unfinished> unfinished(Request request, String prefix, boolean isMinio) throws IOException {
+    private List<Unfinished> unfinished(StoreRequest request, String prefix, boolean isMinio) throws IOException {
         List<Unfinished> found = new ArrayList<>();
         var next =
                 ListMultipartUploadsRequest.builder().bucket(s3.bucket()).prefix(isMinio ? null : s3.absolute(prefix));
@@ -186,7 +186,7 @@ final class S3Objects implements AutoCloseable {
         }
     }
 
-    void abort(Request request, Unfinished upload) throws IOException {
+    void abort(StoreRequest request, Unfinished upload) throws IOException {
         try {
             s3.send(
                     request,
@@ -216,12 +216,13 @@ final class S3Objects implements AutoCloseable {
 
     /** As {@link #put}, whether the store is fit or not. */
     @Nullable
-    String write(Request request, String key, byte[] bytes, Checksum sum, @Nullable String version) throws IOException {
+    String write(StoreRequest request, String key, byte[] bytes, Checksum sum, @Nullable String version)
+            throws IOException {
         return write(request, key, RequestBody.fromBytes(bytes), sum, version, null);
     }
 
     private @Nullable String write(
-            Request request,
+            StoreRequest request,
             String key,
             RequestBody body,
             Checksum sum,
@@ -254,8 +255,8 @@ final class S3Objects implements AutoCloseable {
         }
     }
 
-    private @Nullable ResponseInputStream<GetObjectResponse> open(Request request, String key, @Nullable String range)
-            throws IOException {
+    private @Nullable ResponseInputStream<GetObjectResponse> open(
+            StoreRequest request, String key, @Nullable String range) throws IOException {
         try {
             return s3.send(
                     request,
@@ -269,7 +270,7 @@ final class S3Objects implements AutoCloseable {
         }
     }
 
-    private synchronized Probe requireFit(Request request) throws IOException {
+    private synchronized Probe requireFit(StoreRequest request) throws IOException {
         if (probe == null) {
             probe = Probe.run(this, request, probeKey);
             request.progressed();

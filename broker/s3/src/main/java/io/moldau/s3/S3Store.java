@@ -2,8 +2,8 @@ package io.moldau.s3;
 
 import io.moldau.broker.log.disk.DiskFile;
 import io.moldau.broker.tier.bucket.ObjectStore;
-import io.moldau.broker.tier.store.Lanes;
-import io.moldau.broker.tier.store.Request;
+import io.moldau.broker.tier.store.StoreLanes;
+import io.moldau.broker.tier.store.StoreRequest;
 import io.moldau.config.StoreConfig;
 import java.io.IOException;
 import java.util.List;
@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class S3Store implements ObjectStore {
     private final StoreConfig config;
-    private final Lanes lanes;
+    private final StoreLanes lanes;
     private volatile @Nullable S3Objects objects;
     private volatile boolean closed;
 
     /** A store that has sent no request yet. */
     public S3Store(StoreConfig config) {
         this.config = config;
-        this.lanes = Lanes.of(config);
+        this.lanes = StoreLanes.of(config);
     }
 
     @Override
@@ -113,7 +113,7 @@ public final class S3Store implements ObjectStore {
     }
 
     /** Closing does not wait for this, which may ask the network for a region. */
-    private synchronized S3Objects objects(Request request) throws IOException {
+    private synchronized S3Objects objects(StoreRequest request) throws IOException {
         // By which the SDK finds its parts. The thread is this store's own.
         Thread.currentThread().setContextClassLoader(S3Store.class.getClassLoader());
         S3Objects open = objects;

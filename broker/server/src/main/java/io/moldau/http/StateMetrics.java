@@ -1,9 +1,9 @@
 package io.moldau.http;
 
-import io.moldau.broker.inspect.snapshot.BrokerSnapshot;
-import io.moldau.broker.inspect.snapshot.LogDirRow;
-import io.moldau.broker.inspect.snapshot.ReplicaRow;
 import io.moldau.broker.relations.Row;
+import io.moldau.broker.snapshot.BrokerSnapshot;
+import io.moldau.broker.snapshot.LogDirRow;
+import io.moldau.broker.snapshot.ReplicaRow;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.http.MetricsWriter.Family;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.admin.GroupListing;
 import io.moldau.broker.coordinator.group.GroupCounts;
-import io.moldau.broker.inspect.snapshot.BrokerSnapshot;
-import io.moldau.broker.inspect.snapshot.LogDirRow;
-import io.moldau.broker.inspect.snapshot.ReplicaRow;
 import io.moldau.broker.partition.Role;
+import io.moldau.broker.snapshot.BrokerSnapshot;
+import io.moldau.broker.snapshot.LogDirRow;
+import io.moldau.broker.snapshot.ReplicaRow;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.GroupLag;
 import io.moldau.report.PartitionLag;

@@ -2,12 +2,12 @@ package io.moldau.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.inspect.snapshot.BrokerSnapshot;
 import io.moldau.broker.metrics.AttributesGauge;
 import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.metrics.ReportedName;
 import io.moldau.broker.metrics.ReporterPort;
 import io.moldau.broker.plugin.Plugin;
+import io.moldau.broker.snapshot.BrokerSnapshot;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.ConfigException;
 import io.moldau.config.ReporterConfig;

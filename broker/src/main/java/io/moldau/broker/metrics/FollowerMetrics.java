@@ -2,10 +2,10 @@ package io.moldau.broker.metrics;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Meter;
-import io.moldau.broker.inspect.snapshot.ReplicaRow;
 import io.moldau.broker.metrics.MetricTable.Named;
 import io.moldau.broker.replication.FetcherMetric;
 import io.moldau.broker.replication.FetcherMetrics;
+import io.moldau.broker.snapshot.ReplicaRow;
 import io.moldau.config.HostPort;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.metrics.Counters;

@@ -1,10 +1,10 @@
 package io.moldau.broker.metrics;
 
-import io.moldau.broker.inspect.snapshot.LogDirRow;
-import io.moldau.broker.inspect.snapshot.ReplicaRow;
 import io.moldau.broker.log.FutureLog;
 import io.moldau.broker.log.clean.CleaningResult;
 import io.moldau.broker.log.store.LogStore;
+import io.moldau.broker.snapshot.LogDirRow;
+import io.moldau.broker.snapshot.ReplicaRow;
 import io.moldau.protocol.metrics.Distribution;
 import java.util.List;
 import java.util.Objects;

@@ -1,11 +1,11 @@
 package io.moldau.broker.metrics;
 
-import io.moldau.broker.inspect.relations.Source;
-import io.moldau.broker.inspect.relations.Source.Scope;
 import io.moldau.broker.plugin.Plugin;
 import io.moldau.broker.plugin.PluginMetric;
 import io.moldau.broker.plugin.Plugins;
 import io.moldau.broker.security.acl.Permission;
+import io.moldau.broker.snapshot.Source;
+import io.moldau.broker.snapshot.Source.Scope;
 import io.moldau.protocol.relations.View;
 import java.util.concurrent.CompletableFuture;
 

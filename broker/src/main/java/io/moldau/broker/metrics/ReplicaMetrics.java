@@ -1,10 +1,10 @@
 package io.moldau.broker.metrics;
 
 import com.codahale.metrics.Gauge;
-import io.moldau.broker.inspect.snapshot.ReplicaRow;
 import io.moldau.broker.metrics.MetricTable.Named;
 import io.moldau.broker.partition.IsrMetric;
 import io.moldau.broker.partition.PartitionMetrics;
+import io.moldau.broker.snapshot.ReplicaRow;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.List;
 import java.util.TreeSet;

@@ -1,7 +1,5 @@
 package io.moldau.broker.metrics;
 
-import io.moldau.broker.inspect.relations.Source;
-import io.moldau.broker.inspect.relations.Source.Scope;
 import io.moldau.broker.metrics.ApiMetrics.Summary;
 import io.moldau.broker.network.ConnectionStatus;
 import io.moldau.broker.network.DeprecatedRequests.Kind;
@@ -9,6 +7,8 @@ import io.moldau.broker.network.ListenerMetrics;
 import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.partition.TopicMetric;
 import io.moldau.broker.security.acl.Permission;
+import io.moldau.broker.snapshot.Source;
+import io.moldau.broker.snapshot.Source.Scope;
 import io.moldau.protocol.api.RequestHeader;
 import io.moldau.protocol.relations.View;
 import io.moldau.protocol.runtime.Loop;

@@ -72,12 +72,12 @@ public final class FollowerLog {
     /** The end of the records that the log had when it was opened; 0 once it agrees with a leader's. */
     private long uncomparedEnd;
 
-    private final Continuity continuity;
+    private final EmptyLogGuard continuity;
     private final LeaderStart leaderStart;
 
     FollowerLog(Log log, PartitionPorts ports, Runnable onVisible, Consumer<String> onDiverged) {
         this.onDiverged = onDiverged;
-        this.continuity = new Continuity(log);
+        this.continuity = new EmptyLogGuard(log);
         this.leaderStart = new LeaderStart(log);
         this.uncomparedEnd = log.endOffset();
         this.log = log;
@@ -86,7 +86,7 @@ public final class FollowerLog {
         this.onVisible = onVisible;
     }
 
-    Continuity continuity() {
+    EmptyLogGuard continuity() {
         return continuity;
     }
 

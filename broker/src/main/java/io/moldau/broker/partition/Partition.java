@@ -87,7 +87,7 @@ public final class Partition {
                 : role();
     }
 
-    public Continuity continuity() {
+    public EmptyLogGuard continuity() {
         return followerLog.continuity();
     }
 

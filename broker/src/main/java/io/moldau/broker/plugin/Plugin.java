@@ -33,7 +33,7 @@ public final class Plugin<P> {
     private final String key;
     private final String className;
     private final P port;
-    private final Lanes lanes;
+    private final PluginLanes lanes;
     private final Clock clock;
     private final int timeoutMs;
     private final Counters<PluginMetric> counts = new Counters<>(PluginMetric.class);
@@ -46,7 +46,7 @@ public final class Plugin<P> {
      * @param key the setting that names its class
      * @param timeoutMs how long {@link #call} waits, for a thread and for the answer together
      */
-    public Plugin(String key, String className, P port, Lanes lanes, Clock clock, int timeoutMs) {
+    public Plugin(String key, String className, P port, PluginLanes lanes, Clock clock, int timeoutMs) {
         this.key = key;
         this.className = className;
         this.port = port;

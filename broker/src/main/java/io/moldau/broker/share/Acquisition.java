@@ -1,7 +1,7 @@
 package io.moldau.broker.share;
 
+import io.moldau.broker.coordinator.sharestate.RecordState;
 import io.moldau.broker.log.segment.LogSlice;
-import io.moldau.broker.share.state.RecordState;
 import io.moldau.config.ShareSettings;
 import io.moldau.protocol.api.ErrorCode;
 import java.util.ArrayList;

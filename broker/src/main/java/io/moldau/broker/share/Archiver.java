@@ -1,8 +1,8 @@
 package io.moldau.broker.share;
 
+import io.moldau.broker.coordinator.sharestate.RecordState;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.share.DeadLetters.Letter;
-import io.moldau.broker.share.state.RecordState;
 import java.util.ArrayList;
 import java.util.List;
 

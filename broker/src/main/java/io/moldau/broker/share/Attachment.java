@@ -1,6 +1,6 @@
 package io.moldau.broker.share;
 
-import io.moldau.broker.share.state.SharePartitionKey;
+import io.moldau.broker.coordinator.sharestate.SharePartitionKey;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;

@@ -1,6 +1,6 @@
 package io.moldau.broker.share;
 
-import io.moldau.broker.share.state.RecordState;
+import io.moldau.broker.coordinator.sharestate.RecordState;
 import io.moldau.config.ShareSettings;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;

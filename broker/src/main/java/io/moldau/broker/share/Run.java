@@ -1,6 +1,6 @@
 package io.moldau.broker.share;
 
-import io.moldau.broker.share.state.RecordState;
+import io.moldau.broker.coordinator.sharestate.RecordState;
 import org.jspecify.annotations.Nullable;
 
 /** Consecutive offsets of a {@link Window} that share their state. Times are on the monotonic clock. */

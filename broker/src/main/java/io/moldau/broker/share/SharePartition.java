@@ -1,12 +1,12 @@
 package io.moldau.broker.share;
 
+import io.moldau.broker.coordinator.sharestate.RecordState;
+import io.moldau.broker.coordinator.sharestate.SharePartitionKey;
+import io.moldau.broker.coordinator.sharestate.ShareState;
+import io.moldau.broker.coordinator.sharestate.ShareStateStore;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.Role;
-import io.moldau.broker.share.state.RecordState;
-import io.moldau.broker.share.state.SharePartitionKey;
-import io.moldau.broker.share.state.ShareState;
-import io.moldau.broker.share.state.ShareStateStore;
 import io.moldau.config.ShareSettings;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
@@ -38,7 +38,7 @@ final class SharePartition {
     private final SharePorts ports;
     private final Runnable onEnd;
     private final ShareReader reader;
-    private final Turns turns;
+    private final MemberRotation turns;
     private final long createdMs;
 
     /** The leader epoch in which the state is read and written. */
@@ -65,7 +65,7 @@ final class SharePartition {
         this.ports = ports;
         this.onEnd = onEnd;
         this.reader = new ShareReader(partition, ports, this::settle);
-        this.turns = new Turns(ports.loop());
+        this.turns = new MemberRotation(ports.loop());
         this.createdMs = ports.nowMs();
         this.firstEpoch = partition.role().leaderEpoch();
         this.epoch = firstEpoch;

@@ -1,7 +1,7 @@
 package io.moldau.broker.share;
 
+import io.moldau.broker.coordinator.sharestate.ShareStateStore;
 import io.moldau.broker.log.segment.BatchCursor;
-import io.moldau.broker.share.state.ShareStateStore;
 import io.moldau.config.ShareSettings;
 import io.moldau.protocol.metrics.Counters;
 import io.moldau.protocol.runtime.Background;

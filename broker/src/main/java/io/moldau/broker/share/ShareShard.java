@@ -1,11 +1,11 @@
 package io.moldau.broker.share;
 
+import io.moldau.broker.coordinator.sharestate.SharePartitionKey;
+import io.moldau.broker.coordinator.sharestate.ShareStateStore;
 import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Role;
-import io.moldau.broker.share.state.SharePartitionKey;
-import io.moldau.broker.share.state.ShareStateStore;
 import io.moldau.config.ShareSettings;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;

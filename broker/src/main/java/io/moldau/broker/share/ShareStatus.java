@@ -1,7 +1,7 @@
 package io.moldau.broker.share;
 
-import io.moldau.broker.share.state.RecordState;
-import io.moldau.broker.share.state.SharePartitionKey;
+import io.moldau.broker.coordinator.sharestate.RecordState;
+import io.moldau.broker.coordinator.sharestate.SharePartitionKey;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Gather;
 import io.moldau.protocol.runtime.Loop;

@@ -1,7 +1,7 @@
 package io.moldau.broker.share;
 
-import io.moldau.broker.share.state.SharePartitionKey;
-import io.moldau.broker.share.state.ShareState;
+import io.moldau.broker.coordinator.sharestate.SharePartitionKey;
+import io.moldau.broker.coordinator.sharestate.ShareState;
 import io.moldau.protocol.api.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.Queue;

@@ -1,7 +1,7 @@
 package io.moldau.broker.share;
 
-import io.moldau.broker.share.state.RecordState;
-import io.moldau.broker.share.state.ShareState;
+import io.moldau.broker.coordinator.sharestate.RecordState;
+import io.moldau.broker.coordinator.sharestate.ShareState;
 import io.moldau.config.ShareSettings;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -50,7 +50,7 @@ public final class Telemetry {
     private final ClientMetrics metrics;
 
     /** The least recently used comes first. */
-    private final Map<Uuid, Pace> paces = new LinkedHashMap<>();
+    private final Map<Uuid, PushInterval> paces = new LinkedHashMap<>();
 
     private volatile List<MetricsSubscription> subscriptions = List.of();
     private int waitingPushes;
@@ -106,7 +106,7 @@ public final class Telemetry {
 
     /** Checks a push and keeps its values; {@code done} receives the error of the answer, on the loop. */
     public void push(Client client, Terms terms, PushTelemetryRequest push, Consumer<ErrorCode> done) {
-        Pace pace = paceOf(client, terms);
+        PushInterval pace = paceOf(client, terms);
         Consumer<ErrorCode> answer = error -> {
             pace.onPushed(error);
             done.accept(error);
@@ -126,9 +126,9 @@ public final class Telemetry {
         });
     }
 
-    private Pace paceOf(Client client, Terms terms) {
-        Pace known = paces.remove(client.id());
-        Pace pace = known != null && known.isFor(client, terms) ? known : new Pace(client, terms);
+    private PushInterval paceOf(Client client, Terms terms) {
+        PushInterval known = paces.remove(client.id());
+        PushInterval pace = known != null && known.isFor(client, terms) ? known : new PushInterval(client, terms);
         if (paces.size() == MAX_PACES) {
             paces.remove(paces.keySet().iterator().next());
         }

@@ -1,8 +1,8 @@
 package io.moldau.broker.telemetry;
 
-import io.moldau.broker.inspect.relations.Source;
-import io.moldau.broker.inspect.relations.Source.Scope;
 import io.moldau.broker.security.acl.Permission;
+import io.moldau.broker.snapshot.Source;
+import io.moldau.broker.snapshot.Source.Scope;
 import io.moldau.broker.telemetry.ClientMetrics.Push;
 import io.moldau.protocol.relations.View;
 import java.util.List;

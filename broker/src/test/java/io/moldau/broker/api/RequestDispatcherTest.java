@@ -4,9 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.broker.api.cluster.DescribeTopicPartitionsHandler;
-import io.moldau.broker.api.cluster.OneBroker;
 import io.moldau.broker.api.produce.ProduceHandler;
+import io.moldau.broker.api.topics.DescribeTopicPartitionsHandler;
 import io.moldau.broker.coordinator.txn.NoCoordinator;
 import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.metadata.MetadataImage;

@@ -3,7 +3,7 @@ package io.moldau.broker.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.codahale.metrics.Histogram;
-import io.moldau.broker.inspect.snapshot.BrokerSnapshot;
+import io.moldau.broker.snapshot.BrokerSnapshot;
 import io.moldau.protocol.metrics.Distribution;
 import io.moldau.sim.runtime.Timeline;
 import java.util.List;

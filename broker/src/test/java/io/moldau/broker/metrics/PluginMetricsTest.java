@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.codahale.metrics.Meter;
-import io.moldau.broker.inspect.snapshot.BrokerSnapshot;
 import io.moldau.broker.plugin.HeldCalls;
 import io.moldau.broker.plugin.Plugin;
+import io.moldau.broker.snapshot.BrokerSnapshot;
 import io.moldau.protocol.runtime.Alarm;
 import io.moldau.protocol.runtime.Alarms;
 import io.moldau.sim.runtime.Timeline;

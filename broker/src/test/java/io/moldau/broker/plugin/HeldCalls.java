@@ -12,7 +12,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The threads of a plug-in in a test, which can make the calls of a lane hang. */
-public final class HeldCalls implements Lanes {
+public final class HeldCalls implements PluginLanes {
 
     public static final int TIMEOUT_MS = 10_000;
 

@@ -4,9 +4,9 @@ import static io.moldau.broker.partition.PartitionFixture.TOPIC_ID;
 import static io.moldau.broker.partition.PartitionFixture.ZERO;
 import static io.moldau.broker.share.ShareFixture.KEY;
 
+import io.moldau.broker.coordinator.sharestate.ShareState;
 import io.moldau.broker.log.KeyedBatches;
 import io.moldau.broker.share.DeadLetters.Letter;
-import io.moldau.broker.share.state.ShareState;
 import io.moldau.config.ShareSettings;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.record.CompressionType;

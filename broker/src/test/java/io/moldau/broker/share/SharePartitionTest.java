@@ -16,6 +16,8 @@ import static io.moldau.protocol.api.ErrorCode.NONE;
 import static io.moldau.protocol.api.ErrorCode.NOT_LEADER_OR_FOLLOWER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.coordinator.sharestate.RecordState;
+import io.moldau.broker.coordinator.sharestate.ShareState;
 import io.moldau.broker.log.Batches;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.RemoteLog;
@@ -24,8 +26,6 @@ import io.moldau.broker.log.TimestampedOffset;
 import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.partition.PartitionFixture;
 import io.moldau.broker.share.DeadLetters.Letter;
-import io.moldau.broker.share.state.RecordState;
-import io.moldau.broker.share.state.ShareState;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.wire.Uuid;

@@ -65,7 +65,7 @@ public final class HangWatch {
     private final Loop loop;
     private final Clock clock;
     private final String interBrokerListener;
-    private final Doubt doubt;
+    private final LeaderLease doubt;
     private final Map<Integer, Watched> watched = new TreeMap<>();
     private final Map<Integer, Returned> returned = new HashMap<>();
     private @Nullable Listener listener;
@@ -106,7 +106,7 @@ public final class HangWatch {
                 loop,
                 new RpcOptions(usual.clientId(), timeoutMs, timeoutMs, 1, usual.connection(), usual.security()));
         this.interBrokerListener = interBrokerListener;
-        this.doubt = new Doubt(clock, timeoutMs, sessionTimeoutMs, roles);
+        this.doubt = new LeaderLease(clock, timeoutMs, sessionTimeoutMs, roles);
     }
 
     /** Whether the partitions of this broker may have other leaders without its knowledge. Any thread may call. */
@@ -214,7 +214,7 @@ public final class HangWatch {
 
     /** The brokers that this one watches also watch it. While it reaches the store, it answers their challenges. */
     private void renewLease() {
-        long contactMs = Doubt.UNWATCHED;
+        long contactMs = LeaderLease.UNWATCHED;
         for (Watched each : watched.values()) {
             contactMs = Math.min(contactMs, each.contactMs);
         }

@@ -3,7 +3,7 @@ package io.moldau.cli.coordinator;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.ShareGroupRecord;
 import io.moldau.broker.coordinator.group.record.ShareStateRecord;
-import io.moldau.broker.share.state.ShareState;
+import io.moldau.broker.coordinator.sharestate.ShareState;
 import io.moldau.protocol.message.ShareMemberValue;
 import java.util.Locale;
 import java.util.function.Function;

@@ -2,9 +2,9 @@ package io.moldau.cli.recover;
 
 import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
-import io.moldau.broker.maintenance.recover.Reconciliation;
 import io.moldau.broker.maintenance.recover.RecoveryException;
 import io.moldau.broker.maintenance.recover.RecoveryFile;
+import io.moldau.broker.maintenance.recover.TreeCorrection;
 import io.moldau.cli.common.ClusterCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
@@ -61,7 +61,7 @@ public final class BackUpMetadata extends ClusterCommand {
     @Override
     public Integer call() throws IOException {
         Map<String, StoredNode> nodes = properties == null ? fromBroker() : fromStore(properties);
-        String clusterId = Reconciliation.clusterIdOf(nodes)
+        String clusterId = TreeCorrection.clusterIdOf(nodes)
                 .orElseThrow(() -> new Failure("the metadata store holds no cluster, so " + file + " is not written"));
         earlierCluster().filter(other -> !other.equals(clusterId)).ifPresent(other -> {
             throw new Failure(file + " is a backup of cluster " + other + ", not of " + clusterId
@@ -86,7 +86,7 @@ public final class BackUpMetadata extends ClusterCommand {
     private Optional<String> earlierCluster() {
         try {
             return Files.isRegularFile(file)
-                    ? Reconciliation.clusterIdOf(
+                    ? TreeCorrection.clusterIdOf(
                             RecoveryFile.treeOf(RecoveryFile.BACKUP.decode(file.toString(), LocalFiles.read(file))))
                     : Optional.empty();
         } catch (RecoveryException noIntactBackup) {

@@ -1,8 +1,8 @@
 package io.moldau.cli.recover;
 
 import io.moldau.broker.maintenance.recover.Plan;
-import io.moldau.broker.maintenance.recover.Reconciliation;
 import io.moldau.broker.maintenance.recover.RecoveryFile;
+import io.moldau.broker.maintenance.recover.TreeCorrection;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.config.BrokerConfig;
@@ -71,7 +71,7 @@ final class Recovery {
             }
             long nowMs = clock.millis();
             BrokerConfig config = sharedConfig(local);
-            Reconciliation reconciliation = new Reconciliation(config, inventories, chosenIds(), nowMs);
+            TreeCorrection reconciliation = new TreeCorrection(config, inventories, chosenIds(), nowMs);
             try (StoppedStore store = config.quorum().enabled()
                     ? new StoppedQuorum(local, inventories, nowMs)
                     : new ZooKeeperTree(config, options)) {
@@ -117,7 +117,7 @@ final class Recovery {
     }
 
     private void run(
-            Reconciliation reconciliation,
+            TreeCorrection reconciliation,
             @Nullable MetadataBackup backup,
             StoppedStore store,
             List<Path> files,
@@ -128,7 +128,7 @@ final class Recovery {
         Plan plan = backup == null
                 ? reconciliation.recover(present)
                 : reconciliation.restore(present, RecoveryFile.treeOf(backup));
-        boolean holdsCluster = Reconciliation.clusterIdOf(present).isPresent();
+        boolean holdsCluster = TreeCorrection.clusterIdOf(present).isPresent();
         String source = backup != null
                 ? "the backup of " + time(backup.takenMs()) + " and the disks"
                 : holdsCluster ? store.source() + " and the disks" : "the disks alone";

@@ -1,7 +1,7 @@
 /**
  * The commands that back up, restore and rebuild the metadata of a cluster, or change the disks of a stopped broker.
  * They read files and reach the store;
- * {@link io.moldau.broker.maintenance.recover.Reconciliation} decides.
+ * {@link io.moldau.broker.maintenance.recover.TreeCorrection} decides.
  */
 @NullMarked
 package io.moldau.cli.recover;

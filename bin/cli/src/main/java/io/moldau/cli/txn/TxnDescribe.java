@@ -4,7 +4,7 @@ import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
 import io.moldau.admin.TransactionDescription;
 import io.moldau.admin.TransactionListing;
-import io.moldau.broker.inspect.snapshot.TransactionRow;
+import io.moldau.broker.snapshot.TransactionRow;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;

@@ -2,7 +2,7 @@ package io.moldau.embedded.runtime;
 
 import io.moldau.broker.Broker;
 import io.moldau.broker.BrokerPorts;
-import io.moldau.broker.api.cluster.LogLevels;
+import io.moldau.broker.api.configs.LogLevels;
 import io.moldau.broker.inspect.query.SqlEngine;
 import io.moldau.broker.log.file.FileDisk;
 import io.moldau.broker.tier.bucket.ObjectStore;

@@ -87,7 +87,8 @@ public final class CruiseControlReporter implements AutoCloseable {
     private void write(CruiseControlConfig config, Producer<String, byte[]> producer) throws InterruptedException {
         long nowMs = System.currentTimeMillis();
         AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
-        for (Sample sample : Sampling.of(monitoring.metrics().registered(), sizes(), cpu(), config.intervalMs())) {
+        for (CruiseMetric sample :
+                Sampling.of(monitoring.metrics().registered(), sizes(), cpu(), config.intervalMs())) {
             producer.send(
                     new ProducerRecord<>(
                             config.topic(),

@@ -50,7 +50,7 @@ final class Sampling {
             "TotalFetchRequestsPerSec", new Traffic(9, 14),
             "MessagesInPerSec", new Traffic(10, 15));
 
-    private final List<Sample> samples = new ArrayList<>();
+    private final List<CruiseMetric> samples = new ArrayList<>();
     private final double[] requestRates = new double[REQUESTS.size()];
     private final long intervalMs;
 
@@ -65,7 +65,7 @@ final class Sampling {
      * @param cpu the share of the processors that the process uses; negative if unknown
      * @param intervalMs the time between readings, which chooses the window of rates
      */
-    static List<Sample> of(List<Named> metrics, Map<TopicPartition, Long> sizes, double cpu, long intervalMs) {
+    static List<CruiseMetric> of(List<Named> metrics, Map<TopicPartition, Long> sizes, double cpu, long intervalMs) {
         Sampling sampling = new Sampling(intervalMs);
         metrics.forEach(each -> sampling.read(each.name(), each.metric()));
         // Also when they are 0: Cruise Control skips a leader that has no rate of its followers' requests.
@@ -75,8 +75,8 @@ final class Sampling {
         if (cpu >= 0) {
             sampling.add(CPU, cpu);
         }
-        sizes.forEach((id, bytes) ->
-                sampling.samples.add(new Sample(PARTITION_SIZE, id.topic(), id.partition(), bytes.doubleValue())));
+        sizes.forEach((id, bytes) -> sampling.samples.add(
+                new CruiseMetric(PARTITION_SIZE, id.topic(), id.partition(), bytes.doubleValue())));
         return sampling.samples;
     }
 
@@ -105,8 +105,8 @@ final class Sampling {
         if (types != null) {
             samples.add(
                     name.tags().isEmpty()
-                            ? Sample.ofBroker(types.ofBroker(), rate(meter))
-                            : new Sample(types.ofTopic(), name.tags().get(1), -1, rate(meter)));
+                            ? CruiseMetric.ofBroker(types.ofBroker(), rate(meter))
+                            : new CruiseMetric(types.ofTopic(), name.tags().get(1), -1, rate(meter)));
         }
     }
 
@@ -136,6 +136,6 @@ final class Sampling {
     }
 
     private void add(int type, double value) {
-        samples.add(Sample.ofBroker(type, value));
+        samples.add(CruiseMetric.ofBroker(type, value));
     }
 }

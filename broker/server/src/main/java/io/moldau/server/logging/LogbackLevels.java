@@ -3,7 +3,7 @@ package io.moldau.server.logging;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import io.moldau.broker.api.cluster.LogLevels;
+import io.moldau.broker.api.configs.LogLevels;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -107,7 +107,7 @@ class SamplingTest {
     void aLongerIntervalTakesTheRateOfALongerWindow() {
         add("BrokerTopicMetrics", "BytesInPerSec", meter(1));
 
-        assertThat(Sampling.of(metrics, Map.of(), -1, 300_000)).contains(Sample.ofBroker(0, 5));
-        assertThat(Sampling.of(metrics, Map.of(), -1, 300_001)).contains(Sample.ofBroker(0, 15));
+        assertThat(Sampling.of(metrics, Map.of(), -1, 300_000)).contains(CruiseMetric.ofBroker(0, 5));
+        assertThat(Sampling.of(metrics, Map.of(), -1, 300_001)).contains(CruiseMetric.ofBroker(0, 15));
     }
 }

@@ -2,7 +2,7 @@ package io.moldau.server.logging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.api.cluster.LogLevels;
+import io.moldau.broker.api.configs.LogLevels;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

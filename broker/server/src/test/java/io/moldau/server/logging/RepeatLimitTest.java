@@ -17,7 +17,7 @@ class RepeatLimitTest {
     private final LoggerContext context = new LoggerContext();
     private final ListAppender<ILoggingEvent> written = new ListAppender<>();
     private final Queue<Runnable> windowEnds = new ArrayDeque<>();
-    private final Logger api = context.getLogger("io.moldau.broker.api.cluster.AutoCreation");
+    private final Logger api = context.getLogger("io.moldau.broker.api.topics.AutoCreation");
     private final Logger storage = context.getLogger("io.moldau.broker.log.LogState");
 
     @BeforeEach

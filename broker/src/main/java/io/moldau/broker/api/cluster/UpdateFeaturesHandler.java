@@ -1,6 +1,9 @@
 package io.moldau.broker.api.cluster;
 
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.Duplicates;
+import io.moldau.broker.api.configs.ConfigChanges;
+import io.moldau.broker.api.configs.ConfigResource;
 import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.network.Request;
 import io.moldau.config.Feature;

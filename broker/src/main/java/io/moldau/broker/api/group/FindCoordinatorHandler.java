@@ -1,7 +1,7 @@
 package io.moldau.broker.api.group;
 
 import io.moldau.broker.api.ApiHandler;
-import io.moldau.broker.api.cluster.AutoCreation;
+import io.moldau.broker.api.topics.AutoCreation;
 import io.moldau.broker.coordinator.txn.TransactionCoordinatorLookup;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;

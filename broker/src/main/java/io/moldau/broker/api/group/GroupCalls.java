@@ -22,12 +22,12 @@ public final class GroupCalls {
     }
 
     /** Calls a group's coordinator: see {@link CoordinatorCalls#call}. */
-    void call(String groupId, Consumer<GroupShard> work, Consumer<ErrorCode> refused) {
+    public void call(String groupId, Consumer<GroupShard> work, Consumer<ErrorCode> refused) {
         calls.call(groupId, work, refused);
     }
 
     /** Like {@link #call}, for one of the groups of a request, on which its client needs a permission. */
-    void callIfAllowed(
+    public void callIfAllowed(
             Access access,
             Permission permission,
             String groupId,
@@ -41,7 +41,7 @@ public final class GroupCalls {
     }
 
     /** Like {@link #call}, for requests that only groups with members support. */
-    void callMembers(String groupId, Consumer<GroupShard> work, Consumer<ErrorCode> refused) {
+    public void callMembers(String groupId, Consumer<GroupShard> work, Consumer<ErrorCode> refused) {
         if (GroupIds.mayHaveMembers(groupId)) {
             call(groupId, work, refused);
         } else {
@@ -50,7 +50,7 @@ public final class GroupCalls {
     }
 
     /** The client that sent the request. */
-    static GroupCaller caller(Request request) {
+    public static GroupCaller caller(Request request) {
         String clientId = request.header().clientId();
         return new GroupCaller(
                 clientId == null ? "" : clientId,

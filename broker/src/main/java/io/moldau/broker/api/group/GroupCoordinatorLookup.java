@@ -30,7 +30,7 @@ public final class GroupCoordinatorLookup {
     }
 
     /** The id of the partition's leader; −1 if it has none. */
-    int leaderOf(TopicPartition partition) {
+    public int leaderOf(TopicPartition partition) {
         PartitionMetadata known = image.get().partition(partition.topic(), partition.partition());
         return known == null ? -1 : known.leader();
     }

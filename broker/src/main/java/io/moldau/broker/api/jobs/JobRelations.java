@@ -1,9 +1,9 @@
 package io.moldau.broker.api.jobs;
 
-import io.moldau.broker.inspect.relations.Source;
 import io.moldau.broker.jobs.JobStatus;
 import io.moldau.broker.jobs.Jobs;
 import io.moldau.broker.jobs.Progress;
+import io.moldau.broker.snapshot.Source;
 import io.moldau.protocol.message.DescribeJobsResponse.JobRelation;
 import io.moldau.protocol.relations.RowCodec;
 import io.moldau.protocol.relations.View;

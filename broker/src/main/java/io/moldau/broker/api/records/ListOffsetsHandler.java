@@ -1,7 +1,7 @@
 package io.moldau.broker.api.records;
 
 import io.moldau.broker.api.ApiHandler;
-import io.moldau.broker.api.cluster.Duplicates;
+import io.moldau.broker.api.Duplicates;
 import io.moldau.broker.api.records.PartitionCalls.Call;
 import io.moldau.broker.log.TimestampedOffset;
 import io.moldau.broker.network.Request;

@@ -24,13 +24,13 @@ import java.util.function.ToIntFunction;
  * @param <I> the input of one partition's call
  * @param <O> its result
  */
-final class PartitionCalls<I, O> {
+public final class PartitionCalls<I, O> {
 
     /** The call for one partition. */
-    record Call<I>(TopicPartition partition, I input) {}
+    public record Call<I>(TopicPartition partition, I input) {}
 
     /** What precedes the call on one partition. */
-    interface Preparation<I> {
+    public interface Preparation<I> {
         /** On the partition's loop; runs {@code ready} there, once. */
         void run(PartitionShard shard, Call<I> call, Runnable ready);
     }
@@ -44,7 +44,8 @@ final class PartitionCalls<I, O> {
      * @param work runs on the partition's loop; may throw {@link ApiException}
      * @param failure the result for a partition that is not on this broker or whose work threw
      */
-    PartitionCalls(Set<String> deniedTopics, BiFunction<Partition, I, O> work, BiFunction<I, ApiException, O> failure) {
+    public PartitionCalls(
+            Set<String> deniedTopics, BiFunction<Partition, I, O> work, BiFunction<I, ApiException, O> failure) {
         this.deniedTopics = deniedTopics;
         this.work = work;
         this.failure = failure;
@@ -56,7 +57,7 @@ final class PartitionCalls<I, O> {
      * @param request the request that is being answered
      * @param done receives the results in the order of the calls, on the request's loop
      */
-    void run(Partitions partitions, Request request, List<Call<I>> calls, Consumer<List<O>> done) {
+    public void run(Partitions partitions, Request request, List<Call<I>> calls, Consumer<List<O>> done) {
         Gather<O> gather = new Gather<>(request.loop(), calls.size(), done);
         partitions.forEach(
                 calls.stream().map(Call::partition).toList(),
@@ -69,7 +70,7 @@ final class PartitionCalls<I, O> {
     }
 
     /** The same with a step before each call that the client may make. */
-    void runOneByOne(
+    public void runOneByOne(
             Partitions partitions,
             Request request,
             List<Call<I>> calls,
@@ -115,7 +116,7 @@ final class PartitionCalls<I, O> {
      * @param partitionsOf how many partitions a topic of the request has
      * @param response makes the response for a topic from its results
      */
-    static <T, O, R> List<R> byTopic(
+    public static <T, O, R> List<R> byTopic(
             List<T> topics, ToIntFunction<T> partitionsOf, List<O> results, BiFunction<T, List<O>, R> response) {
         List<R> responses = new ArrayList<>(topics.size());
         int next = 0;

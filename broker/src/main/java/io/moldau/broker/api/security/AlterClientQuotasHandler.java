@@ -1,7 +1,7 @@
 package io.moldau.broker.api.security;
 
 import io.moldau.broker.api.ApiHandler;
-import io.moldau.broker.api.cluster.ConfigChanges;
+import io.moldau.broker.api.configs.ConfigChanges;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.quota.StoredQuotas;
 import io.moldau.config.QuotaEntity;

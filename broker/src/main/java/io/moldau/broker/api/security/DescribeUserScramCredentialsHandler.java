@@ -1,7 +1,7 @@
 package io.moldau.broker.api.security;
 
 import io.moldau.broker.api.ApiHandler;
-import io.moldau.broker.api.cluster.Duplicates;
+import io.moldau.broker.api.Duplicates;
 import io.moldau.broker.network.Request;
 import io.moldau.controller.users.ScramUsers;
 import io.moldau.protocol.api.ApiException;

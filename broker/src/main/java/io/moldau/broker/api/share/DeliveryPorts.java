@@ -1,6 +1,6 @@
 package io.moldau.broker.api.share;
 
-import io.moldau.broker.coordinator.group.share.SharePorts;
+import io.moldau.broker.coordinator.group.share.ShareGroupPorts;
 import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.partition.PartitionMetrics;
@@ -39,7 +39,7 @@ public record DeliveryPorts(
      * @throws ApiException with the error for the whole request
      */
     ShareMember admit(Access access, @Nullable String group, @Nullable String member) {
-        SharePorts.requireOn(features.get());
+        ShareGroupPorts.requireOn(features.get());
         if (group == null) {
             throw new ApiException(ErrorCode.INVALID_REQUEST, "the request names no group");
         }

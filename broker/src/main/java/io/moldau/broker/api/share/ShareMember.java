@@ -1,6 +1,6 @@
 package io.moldau.broker.api.share;
 
-import io.moldau.broker.share.state.SharePartitionKey;
+import io.moldau.broker.coordinator.sharestate.SharePartitionKey;
 
 /** The sender of a request, and the key of its session. Comparable for the same reason as {@link TopicIdPartition}. */
 record ShareMember(String group, String id) implements Comparable<ShareMember> {

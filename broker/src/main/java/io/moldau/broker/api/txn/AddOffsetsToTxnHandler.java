@@ -1,8 +1,8 @@
 package io.moldau.broker.api.txn;
 
 import io.moldau.broker.api.ApiHandler;
-import io.moldau.broker.api.cluster.AutoCreation;
 import io.moldau.broker.api.group.GroupCoordinatorLookup;
+import io.moldau.broker.api.topics.AutoCreation;
 import io.moldau.broker.coordinator.TransactionalProducer;
 import io.moldau.broker.network.Request;
 import io.moldau.protocol.api.ApiException;

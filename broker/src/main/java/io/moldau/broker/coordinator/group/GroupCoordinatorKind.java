@@ -9,7 +9,7 @@ import io.moldau.broker.coordinator.group.consumer.ConsumerPorts;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.GroupRecordFormat;
 import io.moldau.broker.coordinator.group.record.StoredGroups;
-import io.moldau.broker.coordinator.group.share.SharePorts;
+import io.moldau.broker.coordinator.group.share.ShareGroupPorts;
 import io.moldau.config.GroupConfig;
 import io.moldau.config.ShareSettings;
 import io.moldau.protocol.api.TopicPartition;
@@ -28,7 +28,7 @@ public final class GroupCoordinatorKind implements CoordinatorKind<GroupRecord, 
     private final RecordFormat<GroupRecord> format = new GroupRecordFormat();
     private final GroupConfig config;
     private final ConsumerPorts consumers;
-    private final SharePorts shares;
+    private final ShareGroupPorts shares;
     private final Clock clock;
     private final Supplier<? extends RandomGenerator> randoms;
     private final Counters<GroupMetric> metrics = new Counters<>(GroupMetric.class);
@@ -48,7 +48,7 @@ public final class GroupCoordinatorKind implements CoordinatorKind<GroupRecord, 
     public GroupCoordinatorKind(
             GroupConfig config,
             ConsumerPorts consumers,
-            SharePorts shares,
+            ShareGroupPorts shares,
             Clock clock,
             Supplier<? extends RandomGenerator> randoms) {
         this.consumers = consumers;
@@ -58,9 +58,10 @@ public final class GroupCoordinatorKind implements CoordinatorKind<GroupRecord, 
         this.randoms = randoms;
     }
 
-    private static SharePorts withDefaults(ConsumerPorts consumers) {
+    private static ShareGroupPorts withDefaults(ConsumerPorts consumers) {
         ShareSettings defaults = ShareSettings.of(Map.of());
-        return new SharePorts(consumers.image(), consumers.features(), id -> defaults, consumers.disconnectTimeoutMs());
+        return new ShareGroupPorts(
+                consumers.image(), consumers.features(), id -> defaults, consumers.disconnectTimeoutMs());
     }
 
     /** Notes what each coordinator that begins from now on gets for {@link GroupShard#onDeletedTopics}. */

@@ -12,9 +12,9 @@ import io.moldau.broker.coordinator.group.consumer.ConsumerGroups;
 import io.moldau.broker.coordinator.group.consumer.ConsumerPorts;
 import io.moldau.broker.coordinator.group.record.StoredGroups;
 import io.moldau.broker.coordinator.group.record.StoredShareState;
+import io.moldau.broker.coordinator.group.share.ShareGroupPorts;
 import io.moldau.broker.coordinator.group.share.ShareGroups;
-import io.moldau.broker.coordinator.group.share.SharePorts;
-import io.moldau.broker.share.state.SharePartitionKey;
+import io.moldau.broker.coordinator.sharestate.SharePartitionKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
 import io.moldau.protocol.message.ListGroupsResponse.ListedGroup;
@@ -51,7 +51,7 @@ public final class GroupShard implements ActiveCoordinator {
     private final GroupViews views;
     private final ExpirySweep sweep;
 
-    GroupShard(ShardContext context, ConsumerPorts ports, SharePorts sharePorts) {
+    GroupShard(ShardContext context, ConsumerPorts ports, ShareGroupPorts sharePorts) {
         this.context = context;
         this.classic = new ClassicGroups(context, groups);
         this.consumer = new ConsumerGroups(context, ports, groups, classic);

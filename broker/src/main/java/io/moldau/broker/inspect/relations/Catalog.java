@@ -1,5 +1,6 @@
 package io.moldau.broker.inspect.relations;
 
+import io.moldau.broker.snapshot.Source;
 import io.moldau.protocol.relations.Relation;
 import java.util.LinkedHashMap;
 import java.util.List;

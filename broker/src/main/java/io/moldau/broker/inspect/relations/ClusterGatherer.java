@@ -1,6 +1,7 @@
 package io.moldau.broker.inspect.relations;
 
 import io.moldau.broker.metadata.MetadataImage;
+import io.moldau.broker.snapshot.Source;
 import io.moldau.config.HostPort;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.FetchRelationsRequest;

@@ -1,6 +1,7 @@
 package io.moldau.broker.inspect.relations;
 
 import io.moldau.broker.relations.Row;
+import io.moldau.broker.snapshot.Source;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.FetchRelationsRequest;

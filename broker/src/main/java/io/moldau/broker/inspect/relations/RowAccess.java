@@ -3,6 +3,7 @@ package io.moldau.broker.inspect.relations;
 import io.moldau.broker.relations.Row;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
+import io.moldau.broker.snapshot.Source;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.relations.Relation;

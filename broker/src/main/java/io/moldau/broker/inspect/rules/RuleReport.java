@@ -1,9 +1,9 @@
 package io.moldau.broker.inspect.rules;
 
-import io.moldau.broker.inspect.relations.Source;
 import io.moldau.broker.inspect.rules.datalog.Declaration;
 import io.moldau.broker.inspect.rules.datalog.Derived;
 import io.moldau.broker.relations.Row;
+import io.moldau.broker.snapshot.Source;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.LogSafe;

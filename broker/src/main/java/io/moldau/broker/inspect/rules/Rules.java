@@ -1,9 +1,9 @@
 package io.moldau.broker.inspect.rules;
 
-import io.moldau.broker.inspect.relations.Source;
 import io.moldau.broker.inspect.rules.datalog.Declaration;
 import io.moldau.broker.relations.Row;
 import io.moldau.broker.security.acl.Permission;
+import io.moldau.broker.snapshot.Source;
 import io.moldau.config.RulesConfig;
 import io.moldau.controller.active.Controller;
 import io.moldau.controller.membership.BrokerLifecycle;

@@ -1,9 +1,9 @@
 package io.moldau.broker.inspect.rules;
 
-import io.moldau.broker.inspect.relations.Source;
 import io.moldau.broker.inspect.rules.datalog.Budget;
 import io.moldau.broker.inspect.rules.datalog.Signature;
 import io.moldau.broker.metadata.MetadataImage;
+import io.moldau.broker.snapshot.Source;
 import io.moldau.config.RulesConfig;
 import io.moldau.protocol.message.FetchChangesRequest.SampledRelation;
 import io.moldau.protocol.runtime.Background;

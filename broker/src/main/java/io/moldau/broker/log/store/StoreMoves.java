@@ -39,9 +39,9 @@ final class StoreMoves {
     private final LogDeletion deletion;
     private final MoveThrottle throttle;
     private final Map<TopicPartition, Move> moves = new LinkedHashMap<>();
-    private final Turns opening = new Turns(() -> MAX_OPENING);
+    private final TaskLimiter opening = new TaskLimiter(() -> MAX_OPENING);
     private int concurrency = 1;
-    private final Turns copying = new Turns(() -> concurrency);
+    private final TaskLimiter copying = new TaskLimiter(() -> concurrency);
     private long changes;
     private boolean stopped;
 

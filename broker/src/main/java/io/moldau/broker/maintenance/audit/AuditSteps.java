@@ -41,7 +41,7 @@ import java.util.function.Supplier;
 record AuditSteps(
         Log log,
         List<Sealed> segments,
-        Peers peers,
+        ReplicaPeers peers,
         Background threads,
         CleanerThrottle throttle,
         BooleanSupplier isCancelled) {
@@ -144,7 +144,7 @@ record AuditSteps(
     }
 
     /** The first chunk of a range in another replica, or a {@link ReadFailure}. */
-    CompletableFuture<Chunk> read(int broker, OffsetRange range, boolean withRecords) {
+    CompletableFuture<VerifiedChunk> read(int broker, OffsetRange range, boolean withRecords) {
         // A follower that copies a compacted log learns only approximately where its epochs begin.
         boolean trustsIsr = log.compaction().mayHaveGaps() && peers.isInSyncWith(broker, log.partition());
         var request = new ReadReplicaRequest(
@@ -164,7 +164,7 @@ record AuditSteps(
                     return read(broker, present, true);
                 }
             }
-            Chunk chunk = chunkOf(response, range);
+            VerifiedChunk chunk = chunkOf(response, range);
             return pause(chunk.sizeInBytes()).thenApply(over -> chunk);
         });
     }
@@ -177,7 +177,7 @@ record AuditSteps(
                 && response.logEndOffset() < damage.end();
     }
 
-    private static Chunk chunkOf(ReadReplicaResponse response, OffsetRange range) {
+    private static VerifiedChunk chunkOf(ReadReplicaResponse response, OffsetRange range) {
         ErrorCode error = ErrorCode.of(response.errorCode());
         if (response.nextOffset() <= range.start()) {
             throw new ReadFailure(ErrorCode.UNKNOWN_SERVER_ERROR, "its response does not advance");
@@ -189,7 +189,7 @@ record AuditSteps(
         byte[] batches = response.records() instanceof MemoryRecords records
                 ? ByteBufUtil.getBytes(records.buffer())
                 : new byte[0];
-        return new Chunk(
+        return new VerifiedChunk(
                 ByteBuffer.wrap(batches),
                 response.sizeInBytes(),
                 response.nextOffset(),

@@ -42,7 +42,7 @@ public final class Auditor {
     private final CleanerThrottle repairThrottle;
     private final RepairQueue repairs;
     private final Counters<AuditMetric> metrics = new Counters<>(AuditMetric.class);
-    private final Map<Loop, Peers> peers = new ConcurrentHashMap<>();
+    private final Map<Loop, ReplicaPeers> peers = new ConcurrentHashMap<>();
 
     /** The audits that operators requested, by job id, oldest first. */
     private final Map<String, Audit> requested = new LinkedHashMap<>();
@@ -193,7 +193,7 @@ public final class Auditor {
     }
 
     /** The connections of a partition's loop; on that loop. */
-    Peers peersOn(Loop owner) {
+    ReplicaPeers peersOn(Loop owner) {
         return peers.computeIfAbsent(owner, key -> new RemotePeers(ports, owner));
     }
 }

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** {@link Peers} over the inter-broker listener, with connections of their own. Owned by the dialer's loop. */
-final class RemotePeers implements Peers {
+/** {@link ReplicaPeers} over the inter-broker listener, with connections of their own. Owned by the dialer's loop. */
+final class RemotePeers implements ReplicaPeers {
     private static final int TIMEOUT_MS = 30_000;
     private static final int MAX_BACKOFF_MS = 1_000;
 

@@ -212,7 +212,7 @@ final class Repair {
     }
 
     /** Blocks. */
-    private Chunk readOwn(int position, int endPosition) throws IOException {
+    private VerifiedChunk readOwn(int position, int endPosition) throws IOException {
         OffsetRange offsets = check.sealed().offsets();
         Segment segment =
                 Segment.load(steps.context().disk(), steps.context().directory(), offsets.start(), offsets.end(), 0);
@@ -222,8 +222,8 @@ final class Repair {
             if (!cursor.next()) {
                 throw new AuditSteps.Outdated();
             }
-            try (LogSlice slice = segment.slice(cursor, Chunk.MAX_BYTES, endPosition, true)) {
-                return Chunk.read(slice, offsets, batch -> false);
+            try (LogSlice slice = segment.slice(cursor, VerifiedChunk.MAX_BYTES, endPosition, true)) {
+                return VerifiedChunk.read(slice, offsets, batch -> false);
             }
         } finally {
             segment.abandon();
@@ -260,7 +260,8 @@ final class Repair {
                     }
                     return empty
                             ? chunk.nextOffset()
-                            : drafts.append(Chunk.verify(chunk.batches(), range, check.mayHaveGaps(), batch -> false))
+                            : drafts.append(VerifiedChunk.verify(
+                                            chunk.batches(), range, check.mayHaveGaps(), batch -> false))
                                     .nextOffset();
                 }));
     }

@@ -55,7 +55,7 @@ final class RepairDrafts {
     }
 
     /** Adds the next batches, and returns their chunk. Throws a {@link ReadFailure} if they overlap those before. */
-    Chunk append(Chunk chunk) throws IOException {
+    VerifiedChunk append(VerifiedChunk chunk) throws IOException {
         if (context.disk().usableBytes() < RESERVED_BYTES + chunk.sizeInBytes()) {
             throw new DiskFullException(context.dir() + " has no room for the repaired segments");
         }

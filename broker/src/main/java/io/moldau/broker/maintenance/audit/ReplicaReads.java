@@ -77,28 +77,31 @@ public final class ReplicaReads {
     }
 
     /** The first chunk of a range, or a {@link ReadFailure}. */
-    static CompletableFuture<Chunk> read(Log log, Background threads, OffsetRange range) {
+    static CompletableFuture<VerifiedChunk> read(Log log, Background threads, OffsetRange range) {
         OffsetRange damaged = log.integrity().quarantine().firstDamaged(range.start(), range.start() + 1);
         if (damaged != null) {
             return CompletableFuture.failedFuture(
                     new ReadFailure(ErrorCode.CORRUPT_MESSAGE, "its " + damaged + " are damaged", damaged.end()));
         }
         try {
-            LogSlice slice = log.read(range.start(), Chunk.MAX_BYTES, range.end(), true);
-            return slice.isEmpty() ? completedFuture(Chunk.empty(range.end())) : verify(log, threads, slice, range);
+            LogSlice slice = log.read(range.start(), VerifiedChunk.MAX_BYTES, range.end(), true);
+            return slice.isEmpty()
+                    ? completedFuture(VerifiedChunk.empty(range.end()))
+                    : verify(log, threads, slice, range);
         } catch (ApiException e) {
             return CompletableFuture.failedFuture(
                     new ReadFailure(ErrorCode.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage())));
         }
     }
 
-    private static CompletableFuture<Chunk> verify(Log log, Background threads, LogSlice slice, OffsetRange range) {
+    private static CompletableFuture<VerifiedChunk> verify(
+            Log log, Background threads, LogSlice slice, OffsetRange range) {
         LogIntegrity integrity = log.integrity();
         int truncations = integrity.truncations();
         Predicate<RecordBatch> hasWrongEpoch =
                 log.epochs().contradiction(log.compaction().mayHaveGaps());
-        var verified = new CompletableFuture<Chunk>();
-        integrity.context().attempt(threads, () -> Chunk.read(slice, range, hasWrongEpoch), (chunk, error) -> {
+        var verified = new CompletableFuture<VerifiedChunk>();
+        integrity.context().attempt(threads, () -> VerifiedChunk.read(slice, range, hasWrongEpoch), (chunk, error) -> {
             slice.close();
             if (truncations != integrity.truncations()) {
                 verified.completeExceptionally(

@@ -130,7 +130,7 @@ final class SegmentCheck {
         int from = position;
         try (files) {
             files.segment().start(rules.cursor(), position, fileBytes);
-            while (position < fileBytes && position - from < Chunk.MAX_BYTES) {
+            while (position < fileBytes && position - from < VerifiedChunk.MAX_BYTES) {
                 readBatch(files);
             }
             if (position == fileBytes) {
@@ -177,14 +177,15 @@ final class SegmentCheck {
     }
 
     private void accept(RecordBatch batch, Files files) throws IOException {
-        foundCompaction |= Chunk.isRewritten(batch) || (unconfirmed != null && openDefect == null && defects.isEmpty());
+        foundCompaction |=
+                VerifiedChunk.isRewritten(batch) || (unconfirmed != null && openDefect == null && defects.isEmpty());
         endDefect(batch.baseOffset());
         unconfirmed = batch.baseOffset() > nextOffset ? defectOf(batch, "") : null;
         if (batch.lastOffset() >= logStartOffset) {
             if (wrongEpochs == null) {
                 checksumBeforeWrongEpochs = checksum;
             }
-            checksum += Chunk.checksumOf(batch);
+            checksum += VerifiedChunk.checksumOf(batch);
             if (hasWrongEpoch.test(batch)) {
                 Defect wrong = defectOf(batch, "a leader epoch contradicts " + LeaderEpochFile.NAME);
                 wrongEpochs = wrongEpochs == null ? wrong : wrongEpochs.span(wrong);
@@ -287,7 +288,7 @@ final class SegmentCheck {
         return compacted || foundCompaction;
     }
 
-    /** The {@linkplain Chunk#checksum checksum} of the {@link #served} offsets. */
+    /** The {@linkplain VerifiedChunk#checksum checksum} of the {@link #served} offsets. */
     long checksum() {
         return checksum;
     }

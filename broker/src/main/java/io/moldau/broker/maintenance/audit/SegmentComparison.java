@@ -143,7 +143,7 @@ final class SegmentComparison {
                 });
     }
 
-    private CompletableFuture<Chunk> readOwn(OffsetRange range) {
+    private CompletableFuture<VerifiedChunk> readOwn(OffsetRange range) {
         return ReplicaReads.read(steps.log(), steps.threads(), range)
                 .exceptionally(error -> {
                     throw new AuditSteps.Outdated();
@@ -190,7 +190,7 @@ final class SegmentComparison {
     }
 
     /** A topic may have lost its policy of compaction after only some replicas had cleaned. */
-    private Chunk requireComparable(Chunk chunk) {
+    private VerifiedChunk requireComparable(VerifiedChunk chunk) {
         if (chunk.compacted() && !check.mayHaveGaps()) {
             throw new ReadFailure(ErrorCode.CORRUPT_MESSAGE, "it has compacted these offsets");
         }
@@ -216,7 +216,7 @@ final class SegmentComparison {
     }
 
     private static CompletableFuture<Long> checksumOf(
-            OffsetRange range, Function<OffsetRange, CompletableFuture<Chunk>> replica) {
+            OffsetRange range, Function<OffsetRange, CompletableFuture<VerifiedChunk>> replica) {
         return range.isEmpty()
                 ? completedFuture(0L)
                 : replica.apply(range).thenCompose(chunk -> {

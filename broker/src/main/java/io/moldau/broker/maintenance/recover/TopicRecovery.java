@@ -49,7 +49,7 @@ final class TopicRecovery {
 
     private static final String UNCLEAN = "unclean.leader.election.enable";
 
-    private final Reconciliation input;
+    private final TreeCorrection input;
     private final Draft draft;
     private final Placement placement;
     private final String name;
@@ -61,7 +61,7 @@ final class TopicRecovery {
     private final @Nullable TopicNode stored;
     private final TopicCreationConfig.@Nullable Internal internal;
 
-    TopicRecovery(Reconciliation input, Draft draft, Placement placement, String name, List<Copy> copies) {
+    TopicRecovery(TreeCorrection input, Draft draft, Placement placement, String name, List<Copy> copies) {
         this.input = input;
         this.draft = draft;
         this.placement = placement;

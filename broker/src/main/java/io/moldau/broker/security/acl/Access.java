@@ -153,8 +153,8 @@ public final class Access {
     /** Whether the client may act as a broker, whatever its request. For exemptions from quotas; not audited, and a plug-in is not asked for it. */
     public boolean hasClusterAction() {
         if (answers != null) {
-            return Boolean.TRUE.equals(answers.find(
-                    new Attempt(api, AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME)));
+            return Boolean.TRUE.equals(answers.find(new AttemptedOperation(
+                    api, AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME)));
         }
         return acls == null
                 || acls.decide(
@@ -220,7 +220,9 @@ public final class Access {
     public boolean allowsAny(Permission permission) {
         if (answers != null) {
             return answered(
-                    answers, new Attempt(api, listed(permission).operation(), permission.type(), null), Use.NAMED);
+                    answers,
+                    new AttemptedOperation(api, listed(permission).operation(), permission.type(), null),
+                    Use.NAMED);
         } else if (acls == null) {
             return true;
         }
@@ -255,7 +257,7 @@ public final class Access {
 
     private boolean may(AclOperation operation, ResourceType type, String name) {
         return answers != null
-                ? answered(answers, new Attempt(api, operation, type, name), Use.OPERATIONS)
+                ? answered(answers, new AttemptedOperation(api, operation, type, name), Use.OPERATIONS)
                 : acls == null
                         || acls.decide(principal, host, operation, type, name).isAllowed();
     }
@@ -265,7 +267,7 @@ public final class Access {
         return allows(Permission.DESCRIBE_CLUSTER) ? operations(ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME) : 0;
     }
 
-    private boolean answered(PluginAuthorizer.Answers known, Attempt attempt, Use use) {
+    private boolean answered(PluginAuthorizer.Answers known, AttemptedOperation attempt, Use use) {
         Boolean answer = known.find(attempt);
         if (answer != null) {
             return answer;
@@ -278,7 +280,8 @@ public final class Access {
 
     private boolean check(Permission permission, String name, Level ofDenial) {
         if (answers != null) {
-            Attempt attempt = new Attempt(api, listed(permission).operation(), permission.type(), name);
+            AttemptedOperation attempt =
+                    new AttemptedOperation(api, listed(permission).operation(), permission.type(), name);
             return answered(answers, attempt, ofDenial == Level.INFO ? Use.NAMED : Use.QUIET);
         } else if (acls == null) {
             return true;

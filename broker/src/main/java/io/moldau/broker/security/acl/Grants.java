@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Grants {
 
-    private Set<Attempt> granted = Set.of();
+    private Set<AttemptedOperation> granted = Set.of();
     private @Nullable Caller first;
     private long endMs;
 
     /** The grants for a request that begins now. A plug-in may also decide by the credential and by the client id. */
-    Set<Attempt> of(Caller caller, long nowMs, int ttlMs) {
+    Set<AttemptedOperation> of(Caller caller, long nowMs, int ttlMs) {
         if (first == null
                 || nowMs >= endMs
                 || isOtherLogin(first, caller)

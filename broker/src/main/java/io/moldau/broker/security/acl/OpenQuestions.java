@@ -24,11 +24,11 @@ final class OpenQuestions {
         OPERATIONS
     }
 
-    private final Map<Attempt, Integer> references = new LinkedHashMap<>();
-    private @Nullable Attempt first;
+    private final Map<AttemptedOperation, Integer> references = new LinkedHashMap<>();
+    private @Nullable AttemptedOperation first;
     private Use use = Use.NAMED;
 
-    void add(Attempt attempt, Use used) {
+    void add(AttemptedOperation attempt, Use used) {
         if (first == null) {
             first = attempt;
             use = used;
@@ -49,13 +49,13 @@ final class OpenQuestions {
         return use;
     }
 
-    List<Attempt> attempts() {
+    List<AttemptedOperation> attempts() {
         return List.copyOf(references.keySet());
     }
 
     /** Asks the plug-in, on its thread; the answers are in the order of {@link #attempts}. */
     List<Boolean> ask(AuthorizerPort authorizer, AuthorizerPort.Caller caller) {
-        Attempt kind = Objects.requireNonNull(first);
+        AttemptedOperation kind = Objects.requireNonNull(first);
         if (kind.name() == null) {
             return List.of(authorizer.authorizeAny(caller, kind.operation(), kind.type()));
         }

@@ -76,25 +76,25 @@ public final class PluginAuthorizer {
     final class Answers {
 
         private final Caller caller;
-        private final Set<Attempt> granted;
-        private final Map<Attempt, Boolean> answered = new ConcurrentHashMap<>();
+        private final Set<AttemptedOperation> granted;
+        private final Map<AttemptedOperation, Boolean> answered = new ConcurrentHashMap<>();
         private volatile boolean hasFailed;
         private volatile boolean lacksListing;
 
-        private Answers(Caller caller, Set<Attempt> granted) {
+        private Answers(Caller caller, Set<AttemptedOperation> granted) {
             this.caller = caller;
             this.granted = granted;
         }
 
         /** Null while the plug-in has not been asked. */
         @Nullable
-        Boolean find(Attempt attempt) {
+        Boolean find(AttemptedOperation attempt) {
             Boolean answer = answered.get(attempt);
             return (answer == null && granted.contains(attempt)) ? Boolean.TRUE : answer;
         }
 
         /** The error for an attempt that the request did not ask about, as when a topic was created just now. */
-        ApiException unforeseen(Attempt attempt) {
+        ApiException unforeseen(AttemptedOperation attempt) {
             LOG.info("{} was not asked about {}; the client must try again", plugin, LogSafe.safe(attempt.toString()));
             return new ApiException(ErrorCode.REQUEST_TIMED_OUT, "the cluster has changed during the authorisation");
         }
@@ -145,7 +145,7 @@ public final class PluginAuthorizer {
         }
 
         private void note(OpenQuestions open, @Nullable List<Boolean> answers) {
-            List<Attempt> attempts = open.attempts();
+            List<AttemptedOperation> attempts = open.attempts();
             if (answers == null) {
                 hasFailed = true;
                 if (open.use() == OpenQuestions.Use.QUIET && attempts.get(0).type() != ResourceType.CLUSTER) {

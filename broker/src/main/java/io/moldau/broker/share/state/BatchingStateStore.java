@@ -1,5 +1,10 @@
 package io.moldau.broker.share.state;
 
+import io.moldau.broker.coordinator.sharestate.SharePartitionKey;
+import io.moldau.broker.coordinator.sharestate.ShareState;
+import io.moldau.broker.coordinator.sharestate.ShareStateStore;
+import io.moldau.broker.coordinator.sharestate.StateCall;
+import io.moldau.broker.coordinator.sharestate.StateReply;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;

@@ -1,5 +1,7 @@
 package io.moldau.broker.share.state;
 
+import io.moldau.broker.coordinator.sharestate.StateCall;
+import io.moldau.broker.coordinator.sharestate.StateReply;
 import java.util.List;
 import java.util.function.Consumer;
 

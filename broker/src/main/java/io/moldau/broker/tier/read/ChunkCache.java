@@ -74,9 +74,9 @@ final class ChunkCache {
         private final Download download;
         private final long cost;
         private final CompletableFuture<Entry> loaded = new CompletableFuture<>();
-        private @Nullable Chunk chunk;
+        private @Nullable CachedChunk chunk;
         private @Nullable Place place;
-        private @Nullable Lineage lineage;
+        private @Nullable ManifestHistory lineage;
         private long heldUntilMs = Long.MAX_VALUE;
         private long loadedMs;
         private long usedMs;
@@ -95,7 +95,7 @@ final class ChunkCache {
         }
 
         /** Once it is loaded. */
-        Chunk chunk() {
+        CachedChunk chunk() {
             return Objects.requireNonNull(chunk);
         }
 
@@ -147,7 +147,7 @@ final class ChunkCache {
     }
 
     /** Lets {@link #find} find a loaded chunk from an offset on, which may lie in a gap before it. */
-    void publish(Entry entry, RemotePartition partition, Lineage lineage, long offset) {
+    void publish(Entry entry, RemotePartition partition, ManifestHistory lineage, long offset) {
         if (entries.containsKey(entry.id)) {
             long from = Math.min(offset, entry.chunk().startOffset());
             if (entry.place != null) {
@@ -266,7 +266,7 @@ final class ChunkCache {
                 }));
     }
 
-    private void onLoaded(Entry entry, Chunk chunk) {
+    private void onLoaded(Entry entry, CachedChunk chunk) {
         entry.chunk = chunk;
         entry.loadedMs = ports.clock().monotonicMs();
         entry.usedMs = entry.loadedMs;

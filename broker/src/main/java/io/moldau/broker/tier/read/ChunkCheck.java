@@ -59,7 +59,7 @@ final class ChunkCheck implements BatchVisitor {
      *
      * @throws CorruptSegmentException if it has anything but the batches that manifest and index promise
      */
-    Chunk run(Disk disk, String path) throws IOException {
+    CachedChunk run(Disk disk, String path) throws IOException {
         RemoteSegment segment = map.segment();
         long nextOffset = segment.endOffset();
         DiskFile file = disk.open(path, Access.READ);
@@ -82,7 +82,7 @@ final class ChunkCheck implements BatchVisitor {
         }
         long start = index == 0 ? segment.baseOffset() : offsets[0];
         long end = map.isLast(index) ? segment.endOffset() : endOffset;
-        return new Chunk(
+        return new CachedChunk(
                 disk,
                 path,
                 sizeInBytes,
@@ -90,7 +90,7 @@ final class ChunkCheck implements BatchVisitor {
                 end,
                 Arrays.copyOf(offsets, entries),
                 Arrays.copyOf(positions, entries),
-                Chunk.overlapping(map.aborted(), start, end));
+                CachedChunk.overlapping(map.aborted(), start, end));
     }
 
     @Override

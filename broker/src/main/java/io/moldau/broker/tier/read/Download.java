@@ -37,7 +37,7 @@ final class Download {
     }
 
     /** Called once. Whatever the outcome, the caller later {@linkplain #delete deletes} the file. */
-    CompletableFuture<Chunk> run(SegmentMap map, int index) {
+    CompletableFuture<CachedChunk> run(SegmentMap map, int index) {
         long bytes = (long) map.sizeInBytes(index) + (map.isLast(index) ? 0 : ChunkCheck.OVERLAP_BYTES);
         return turn(bytes)
                 .thenCompose(due -> ports.inBackground(bucket.loop(), () -> create(bytes)))

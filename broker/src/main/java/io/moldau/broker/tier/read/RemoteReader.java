@@ -69,7 +69,7 @@ final class RemoteReader implements RemoteRecords {
     }
 
     private final Log log;
-    private final Catalog catalog;
+    private final RemoteSegmentFinder catalog;
     private final ChunkCache chunks;
     private final ReadPorts ports;
     private final Loop loop;
@@ -78,7 +78,7 @@ final class RemoteReader implements RemoteRecords {
     private @Nullable String failure;
     private @Nullable Obstacle obstacle;
 
-    RemoteReader(Log log, Catalog catalog, ChunkCache chunks, ReadPorts ports, Loop loop) {
+    RemoteReader(Log log, RemoteSegmentFinder catalog, ChunkCache chunks, ReadPorts ports, Loop loop) {
         this.log = log;
         this.catalog = catalog;
         this.chunks = chunks;
@@ -247,7 +247,7 @@ final class RemoteReader implements RemoteRecords {
                         listing -> chunkAt(listing.lineage(), listing.segments().get(0), offset));
     }
 
-    private CompletableFuture<ChunkCache.Entry> chunkAt(Lineage lineage, RemoteSegment segment, long offset) {
+    private CompletableFuture<ChunkCache.Entry> chunkAt(ManifestHistory lineage, RemoteSegment segment, long offset) {
         return catalog.mapOf(segment)
                 .thenCompose(map -> chunkAt(lineage, map, map.floor(offset), offset))
                 .whenComplete((entry, error) -> {
@@ -257,7 +257,8 @@ final class RemoteReader implements RemoteRecords {
                 });
     }
 
-    private CompletableFuture<ChunkCache.Entry> chunkAt(Lineage lineage, SegmentMap map, int index, long offset) {
+    private CompletableFuture<ChunkCache.Entry> chunkAt(
+            ManifestHistory lineage, SegmentMap map, int index, long offset) {
         return chunks.demand(catalog.objects().bucket(), log.dir().disk(), map, index)
                 .loaded()
                 .thenCompose(entry -> {
@@ -297,7 +298,7 @@ final class RemoteReader implements RemoteRecords {
     }
 
     /** The segments after the first of a listing; their indexes are read in parallel. */
-    private void readSegmentsAhead(ChunkCache.Entry from, Catalog.Listing listing, long bytes) {
+    private void readSegmentsAhead(ChunkCache.Entry from, RemoteSegmentFinder.Listing listing, long bytes) {
         List<RemoteSegment> segments = listing.segments();
         long left = bytes;
         for (RemoteSegment segment : segments.subList(1, Math.min(segments.size(), MAX_SEGMENTS_AHEAD))) {
@@ -316,7 +317,7 @@ final class RemoteReader implements RemoteRecords {
     }
 
     /** Returns the bytes that it has covered; all that were wanted if the cache has no room. */
-    private long prefetch(ChunkCache.Entry from, Lineage lineage, SegmentMap map, int first, long bytes) {
+    private long prefetch(ChunkCache.Entry from, ManifestHistory lineage, SegmentMap map, int first, long bytes) {
         long covered = 0;
         for (int i = first; i < map.chunks() && covered < bytes; i++) {
             ChunkCache.Entry entry =
@@ -355,7 +356,7 @@ final class RemoteReader implements RemoteRecords {
     }
 
     private CompletableFuture<ChunkCache.Entry> searched(Manifest manifest, RemoteSegment segment, long offset) {
-        return chunkAt(Lineage.of(manifest), segment, offset);
+        return chunkAt(ManifestHistory.of(manifest), segment, offset);
     }
 
     @Override

@@ -60,7 +60,7 @@ public final class RemoteReaders {
     public BiFunction<Log, RemotePartition, RemoteRecords> on(Loop loop) {
         var objects = new ObjectCache(HEAP_BYTES / ports.loops());
         var chunks = new ChunkCache(ports, loop);
-        return (log, partition) ->
-                new RemoteReader(log, new Catalog(log, partition, objects, chunks.chunkBytes()), chunks, ports, loop);
+        return (log, partition) -> new RemoteReader(
+                log, new RemoteSegmentFinder(log, partition, objects, chunks.chunkBytes()), chunks, ports, loop);
     }
 }

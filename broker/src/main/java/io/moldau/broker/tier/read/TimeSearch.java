@@ -30,7 +30,7 @@ final class TimeSearch {
         CompletableFuture<ChunkCache.Entry> load(Manifest manifest, RemoteSegment segment, long offset);
     }
 
-    private final Catalog catalog;
+    private final RemoteSegmentFinder catalog;
     private final ChunkCache chunks;
     private final Loader loader;
     private final Manifest manifest;
@@ -39,7 +39,12 @@ final class TimeSearch {
 
     /** @param upperOffset exclusive */
     TimeSearch(
-            Catalog catalog, ChunkCache chunks, Loader loader, Manifest manifest, long fromOffset, long upperOffset) {
+            RemoteSegmentFinder catalog,
+            ChunkCache chunks,
+            Loader loader,
+            Manifest manifest,
+            long fromOffset,
+            long upperOffset) {
         this.catalog = catalog;
         this.chunks = chunks;
         this.loader = loader;
@@ -108,7 +113,7 @@ final class TimeSearch {
     }
 
     /** At most one record. Blocks. */
-    private static List<TimestampedOffset> firstIn(Chunk chunk, long timestamp, long offset) throws IOException {
+    private static List<TimestampedOffset> firstIn(CachedChunk chunk, long timestamp, long offset) throws IOException {
         List<TimestampedOffset> found = new ArrayList<>(1);
         chunk.visit(offset, batch -> {
             if (batch.lastOffset() >= offset && batch.maxTimestamp() >= timestamp) {
@@ -172,7 +177,7 @@ final class TimeSearch {
     }
 
     /** The largest timestamp from an offset on. Blocks. */
-    private static long largestFrom(Chunk chunk, long offset) throws IOException {
+    private static long largestFrom(CachedChunk chunk, long offset) throws IOException {
         long[] largest = {RecordBatch.NO_TIMESTAMP};
         chunk.visit(offset, batch -> {
             if (batch.lastOffset() >= offset && batch.maxTimestamp() > largest[0]) {
@@ -197,7 +202,7 @@ final class TimeSearch {
     }
 
     /** The timestamp in the header of the first batch that reaches an offset. Blocks. */
-    private static long claimAt(Chunk chunk, long offset) throws IOException {
+    private static long claimAt(CachedChunk chunk, long offset) throws IOException {
         long[] claim = {RecordBatch.NO_TIMESTAMP};
         chunk.visit(offset, batch -> {
             claim[0] = batch.maxTimestamp();

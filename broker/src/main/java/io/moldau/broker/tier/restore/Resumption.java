@@ -7,7 +7,7 @@ import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.DiskFile;
 import io.moldau.broker.log.producer.ActiveProducer;
 import io.moldau.broker.log.segment.SegmentFiles;
-import io.moldau.broker.partition.Continuity;
+import io.moldau.broker.partition.EmptyLogGuard;
 import io.moldau.broker.partition.LostLogs;
 import io.moldau.broker.partition.PartitionState;
 import io.moldau.broker.partition.RefusedReplicas;
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares the log of a new leader with the bucket. If the bucket reaches further, the log is set aside, and the
- * partition continues where the bucket ends. Until then the replica does not lead: {@link Continuity} says which replica
+ * partition continues where the bucket ends. Until then the replica does not lead: {@link EmptyLogGuard} says which replica
  * waits, and how long.
  */
 public final class Resumption implements Duty {
@@ -52,7 +52,7 @@ public final class Resumption implements Duty {
     private static final long BRIEF_WAIT_MS = 5_000;
 
     private final TieredReplica replica;
-    private final Continuity continuity;
+    private final EmptyLogGuard continuity;
     private final EpochRequests epochs;
     private final BucketUse use;
     private final RefusedReplicas awaiting;

@@ -4,7 +4,7 @@ import io.moldau.broker.log.DirectoryWork;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.DiskFullException;
-import io.moldau.broker.partition.Continuity;
+import io.moldau.broker.partition.EmptyLogGuard;
 import io.moldau.config.TopicTiering;
 import java.io.IOException;
 import java.util.Objects;
@@ -20,11 +20,11 @@ final class UnwrittenMark {
     static final String NAME = "moldau-unwritten";
 
     private final Log log;
-    private final Continuity continuity;
+    private final EmptyLogGuard continuity;
     private boolean read;
     private boolean present;
 
-    UnwrittenMark(Log log, Continuity continuity) {
+    UnwrittenMark(Log log, EmptyLogGuard continuity) {
         this.log = log;
         this.continuity = continuity;
     }
@@ -47,9 +47,9 @@ final class UnwrittenMark {
     }
 
     private @Nullable CompletableFuture<Boolean> update() {
-        boolean wanted = continuity.past() == Continuity.Past.UNWRITTEN
+        boolean wanted = continuity.past() == EmptyLogGuard.Past.UNWRITTEN
                 && TopicTiering.of(log.config()).enabled();
-        if (wanted == present || continuity.past() == Continuity.Past.UNKNOWN) {
+        if (wanted == present || continuity.past() == EmptyLogGuard.Past.UNKNOWN) {
             return null;
         }
         present = wanted;

@@ -54,7 +54,7 @@ public final class DirectoryStore implements ObjectStore {
     private final String url;
     private final KeyTree tree;
     private final BucketRoot root;
-    private final Lanes lanes;
+    private final StoreLanes lanes;
 
     /**
      * A store that has not touched its directory yet.
@@ -66,7 +66,7 @@ public final class DirectoryStore implements ObjectStore {
         this.url = config.url();
         this.tree = new KeyTree(directory);
         this.root = new BucketRoot(directory, logDirectory == null ? null : logDirectory.resolve(NOTE));
-        this.lanes = Lanes.of(config);
+        this.lanes = StoreLanes.of(config);
     }
 
     @Override
@@ -210,7 +210,8 @@ public final class DirectoryStore implements ObjectStore {
     }
 
     /** False if a version is expected, and the object has another. */
-    private boolean write(Request request, String key, @Nullable String expected, Filling filling) throws IOException {
+    private boolean write(StoreRequest request, String key, @Nullable String expected, Filling filling)
+            throws IOException {
         Path path = tree.pathOf(key);
         root.requireForWrite();
         Path draft = draftOf(path, UUID.randomUUID().toString());
@@ -240,7 +241,7 @@ public final class DirectoryStore implements ObjectStore {
     }
 
     /** A deletion may remove the directory while it is still empty. */
-    private FileChannel create(Request request, Path draft) throws IOException {
+    private FileChannel create(StoreRequest request, Path draft) throws IOException {
         while (true) {
             try {
                 root.create(parent(draft));
@@ -273,7 +274,7 @@ public final class DirectoryStore implements ObjectStore {
         }
     }
 
-    private boolean walk(Request request, String prefix, KeyTree.Visitor visitor) throws IOException {
+    private boolean walk(StoreRequest request, String prefix, KeyTree.Visitor visitor) throws IOException {
         root.require();
         boolean stopped = tree.walk(prefix, (key, file) -> {
             request.progressed();
@@ -315,7 +316,7 @@ public final class DirectoryStore implements ObjectStore {
         }
     }
 
-    private static void copy(Request request, DiskFile from, long position, long bytes, FileChannel to)
+    private static void copy(StoreRequest request, DiskFile from, long position, long bytes, FileChannel to)
             throws IOException {
         ByteBuffer buffer = bufferFor(bytes);
         CRC32C sent = new CRC32C();

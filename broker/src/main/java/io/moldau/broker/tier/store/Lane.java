@@ -33,13 +33,13 @@ public final class Lane implements AutoCloseable {
     @FunctionalInterface
     public interface Work<T extends @Nullable Object> {
         @Nullable
-        T run(Request request) throws IOException;
+        T run(StoreRequest request) throws IOException;
     }
 
     /** Work without a result. */
     @FunctionalInterface
     public interface Action {
-        void run(Request request) throws IOException;
+        void run(StoreRequest request) throws IOException;
     }
 
     private final String store;
@@ -119,7 +119,7 @@ public final class Lane implements AutoCloseable {
 
     private final class Call<T extends @Nullable Object> implements Runnable {
         private final CompletableFuture<T> result = new CompletableFuture<>();
-        private final Request request = new Request(this::progressed);
+        private final StoreRequest request = new StoreRequest(this::progressed);
         private final String what;
         private final Work<T> work;
         private volatile long progressNs = System.nanoTime();

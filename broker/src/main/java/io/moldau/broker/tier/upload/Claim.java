@@ -6,7 +6,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.LogTier;
 import io.moldau.broker.log.segment.OffsetRange;
-import io.moldau.broker.partition.Continuity;
+import io.moldau.broker.partition.EmptyLogGuard;
 import io.moldau.broker.tier.Duty;
 import io.moldau.broker.tier.ManifestKeeper;
 import io.moldau.broker.tier.TieredReplica;
@@ -153,7 +153,7 @@ final class Claim implements Duty {
     /** Also raises the log's start to what a former leader has deleted. */
     private long commonEnd(Manifest found) {
         long common = Lineage.commonEnd(log, found);
-        Continuity continuity = replica.partition().continuity();
+        EmptyLogGuard continuity = replica.partition().continuity();
         // A follower has got every order from its leader, so an earlier start is that of an adopted log.
         boolean copiesAdopted = log.config().isUnconfirmed()
                 && !continuity.leadsFromDisk()

@@ -41,7 +41,7 @@ final class ObjectCheck implements Duty, RemoteCopy {
     private boolean readersFail;
     private boolean moves;
 
-    ObjectCheck(TieredReplica replica, CopyProof proof, Turns turns) {
+    ObjectCheck(TieredReplica replica, CopyProof proof, UploadLimiter turns) {
         this.replica = replica;
         this.objects = replica.objects();
         this.log = replica.log();

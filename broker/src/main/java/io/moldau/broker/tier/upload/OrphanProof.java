@@ -34,7 +34,7 @@ final class OrphanProof {
     }
 
     /** Whether the only segment of a history may be deleted. */
-    CompletableFuture<Boolean> mayGo(History orphan) {
+    CompletableFuture<Boolean> mayGo(SegmentChain orphan) {
         RemoteSegment segment = orphan.segments().get(0);
         if (segment.endOffset() <= manifest.startOffset()) {
             return completedFuture(true);
@@ -86,7 +86,7 @@ final class OrphanProof {
                 && (orphan.baseOffset() >= log.localStartOffset() || listedByBase.containsKey(orphan.baseOffset()));
     }
 
-    private boolean hasSameEpochs(History orphan) {
+    private boolean hasSameEpochs(SegmentChain orphan) {
         long end = orphan.endOffset();
         return end <= log.endOffset()
                 && Math.min(end, log.localStartOffset()) <= Math.max(manifest.endOffset(), log.orderedStartOffset())

@@ -28,7 +28,7 @@ final class Orphans implements Duty {
     private long rareGeneration;
 
     /** @param onMissing runs if a sweep has not seen every object that the manifest lists */
-    Orphans(TieredReplica replica, Turns turns, Runnable onMissing) {
+    Orphans(TieredReplica replica, UploadLimiter turns, Runnable onMissing) {
         this.onMissing = onMissing;
         this.replica = replica;
         this.turn = new Turn(replica, turns);

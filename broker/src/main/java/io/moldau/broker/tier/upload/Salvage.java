@@ -51,7 +51,7 @@ public final class Salvage {
     private final Manifest basis;
     private final boolean releases;
     private final UnlistedSegments unlisted;
-    private final List<History> pieces = new ArrayList<>();
+    private final List<SegmentChain> pieces = new ArrayList<>();
     private Map<String, ObjectStore.Entry> present = Map.of();
 
     /** The names of the segments in the pages of later manifests, or within a lost stray. Each stray has such a page. */
@@ -203,7 +203,7 @@ public final class Salvage {
                     for (RemoteSegment each : listed) {
                         // An empty log does not know how far retention has come since.
                         if (unknown.remove(each.name() + SegmentFiles.LOG) || log.endOffset() > 0) {
-                            pieces.add(new History(
+                            pieces.add(new SegmentChain(
                                     List.of(each),
                                     basis.withOffsets(each.baseOffset(), each.endOffset(), basis.epochs())
                                             .epochs()));
@@ -229,7 +229,7 @@ public final class Salvage {
                 });
     }
 
-    private void add(History piece) {
+    private void add(SegmentChain piece) {
         pieces.add(piece);
         RemoteSegment segment = piece.segments().get(0);
         if (basis.setAside().stream()
@@ -242,7 +242,7 @@ public final class Salvage {
 
     /** What a copy of the cluster has deleted is no order, and this cluster may be that copy. */
     private long orderedStart() {
-        long lowest = pieces.stream().mapToLong(History::baseOffset).min().orElse(basis.startOffset());
+        long lowest = pieces.stream().mapToLong(SegmentChain::baseOffset).min().orElse(basis.startOffset());
         long own = log.orderedStartOffset();
         return Math.max(
                 log.endOffset() > 0 && replica.manifests().isOverruled(basis)
@@ -264,10 +264,10 @@ public final class Salvage {
     }
 
     /** The pieces that are no part of the partition, and that no order covers: the start does not apply to strays. */
-    private CompletableFuture<Set<History>> findForeign() {
-        Set<History> foreign = new LinkedHashSet<>();
+    private CompletableFuture<Set<SegmentChain>> findForeign() {
+        Set<SegmentChain> foreign = new LinkedHashSet<>();
         CompletableFuture<?> last = completedFuture(true);
-        for (History piece : pieces) {
+        for (SegmentChain piece : pieces) {
             String name = piece.segments().get(0).name();
             if (maybeStrays.contains(name) && present.containsKey(name + SegmentFiles.LOG)) {
                 last = last.thenCompose(before ->
@@ -283,9 +283,9 @@ public final class Salvage {
     }
 
     /** An empty log would start behind the gap, and a returning replica would delete the only copy of what is missing. */
-    private LostRecordsException gapBefore(long start, List<History> histories) {
+    private LostRecordsException gapBefore(long start, List<SegmentChain> histories) {
         long from = histories.stream()
-                .mapToLong(History::endOffset)
+                .mapToLong(SegmentChain::endOffset)
                 .filter(end -> end < start)
                 .max()
                 .orElse(start - 1);
@@ -294,12 +294,13 @@ public final class Salvage {
                 + ". Put their objects back, let a replica with records lead, or move the earlier objects away");
     }
 
-    private CompletableFuture<Boolean> rebuild(Set<History> foreign, String version) {
+    private CompletableFuture<Boolean> rebuild(Set<SegmentChain> foreign, String version) {
         long ordered = orderedStart();
         pieces.removeIf(each -> each.endOffset() <= ordered || foreign.contains(each));
-        List<History> histories = History.join(pieces, log.epochs().entries());
+        List<SegmentChain> histories = SegmentChain.join(pieces, log.epochs().entries());
         // Replicas take a manifest's start for an order, so it passes no record that the log has.
-        long lowest = histories.stream().mapToLong(History::baseOffset).min().orElse(ordered);
+        long lowest =
+                histories.stream().mapToLong(SegmentChain::baseOffset).min().orElse(ordered);
         // A start without an order may hide a loss.
         boolean isChosen = releases || replica.partition().continuity().isAdopted();
         long start = Math.max(
@@ -307,7 +308,7 @@ public final class Salvage {
                 log.endOffset() == 0 && !histories.isEmpty()
                         ? histories.get(0).baseOffset()
                         : Math.min(lowest, isChosen ? log.logStartOffset() : ordered));
-        History main = histories.stream()
+        SegmentChain main = histories.stream()
                 .filter(each -> each.baseOffset() <= start)
                 .findFirst()
                 .orElse(null);
@@ -319,7 +320,7 @@ public final class Salvage {
         if (start > Math.max(ordered, lowest)) {
             return failedFuture(gapBefore(start, histories));
         }
-        histories.addAll(History.join(List.copyOf(foreign), List.of()));
+        histories.addAll(SegmentChain.join(List.copyOf(foreign), List.of()));
         int epoch = histories.stream()
                 .flatMap(each -> each.epochs().stream())
                 .mapToInt(EpochStart::epoch)
@@ -352,7 +353,8 @@ public final class Salvage {
                 });
     }
 
-    private CompletableFuture<Manifest> listing(Manifest next, List<RemoteSegment> segments, List<History> others) {
+    private CompletableFuture<Manifest> listing(
+            Manifest next, List<RemoteSegment> segments, List<SegmentChain> others) {
         List<ManifestPage> pages = new ArrayList<>();
         List<Manifest.SetAside> aside = new ArrayList<>(keptAside());
         int paged = (segments.size() - 1) / Uploads.PAGE_SEGMENTS * Uploads.PAGE_SEGMENTS;
@@ -361,7 +363,7 @@ public final class Salvage {
             List<RemoteSegment> some = segments.subList(from, from + Uploads.PAGE_SEGMENTS);
             last = last.thenCompose(before -> putPage(next, some)).thenAccept(pages::add);
         }
-        for (History other : others) {
+        for (SegmentChain other : others) {
             // What the leader has on its disk is uploaded again. The disk of a copy is of no use to the original.
             last = last.thenCompose(before -> LocalBytes.hasAll(replica, other.segments()))
                     .thenCompose(isLocal -> isLocal && replica.ports().writer().isOriginal()

@@ -133,7 +133,7 @@ final class SegmentScan {
         if (ended != null) {
             abortedTransactions.add(ended);
         }
-        History.note(epochs, batch.partitionLeaderEpoch(), batch.baseOffset());
+        SegmentChain.note(epochs, batch.partitionLeaderEpoch(), batch.baseOffset());
         sizeInBytes += cursor.sizeInBytes();
         nextOffset = batch.nextOffset();
     }

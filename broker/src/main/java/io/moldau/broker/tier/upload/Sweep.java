@@ -38,7 +38,7 @@ public final class Sweep {
     /** The names of the objects to delete. */
     private final TreeSet<String> orphans = new TreeSet<>();
 
-    private final List<History> onlyCopies = new ArrayList<>();
+    private final List<SegmentChain> onlyCopies = new ArrayList<>();
 
     private Sweep(TieredReplica replica, Manifest manifest, Map<String, ObjectStore.Entry> present) {
         this.replica = replica;
@@ -168,7 +168,7 @@ public final class Sweep {
         }
         List<Manifest.SetAside> all = new ArrayList<>(manifest.setAside());
         CompletableFuture<?> last = completedFuture(true);
-        for (History history : History.join(onlyCopies, List.of())) {
+        for (SegmentChain history : SegmentChain.join(onlyCopies, List.of())) {
             last = last.thenCompose(before -> unlisted.complete(history, present.keySet()))
                     .thenCompose(copies -> objects.putPage(
                             ObjectNames.page(manifest, replica.ports().random()), copies))

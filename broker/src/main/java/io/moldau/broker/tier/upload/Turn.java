@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A duty's place among the {@link Turns} of a broker. Its replica does other work while it waits, and gives a turn back
+ * A duty's place among the {@link UploadLimiter} of a broker. Its replica does other work while it waits, and gives a turn back
  * that finds it busy. On the partition's loop.
  */
 final class Turn {
@@ -19,10 +19,10 @@ final class Turn {
     }
 
     private final TieredReplica replica;
-    private final Turns turns;
+    private final UploadLimiter turns;
     private State state = State.NONE;
 
-    Turn(TieredReplica replica, Turns turns) {
+    Turn(TieredReplica replica, UploadLimiter turns) {
         this.replica = replica;
         this.turns = turns;
     }

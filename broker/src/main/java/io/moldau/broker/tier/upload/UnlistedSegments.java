@@ -64,7 +64,8 @@ final class UnlistedSegments {
      *
      * @param known the single segments that are listed or described so far
      */
-    CompletableFuture<History> describe(String name, Map<String, ObjectStore.Entry> present, List<History> known) {
+    CompletableFuture<SegmentChain> describe(
+            String name, Map<String, ObjectStore.Entry> present, List<SegmentChain> known) {
         ObjectStore.Entry object = requireNonNull(present.get(name));
         String stem = name.substring(0, name.length() - SegmentFiles.LOG.length());
         long base = ObjectNames.baseOffsetOf(name);
@@ -86,11 +87,11 @@ final class UnlistedSegments {
                                                     present.containsKey(stem + SegmentFiles.SNAPSHOT)));
                                     return withChecksums(segment, scan);
                                 })
-                                .thenApply(segment -> new History(List.of(segment), scan.epochs()))));
+                                .thenApply(segment -> new SegmentChain(List.of(segment), scan.epochs()))));
     }
 
     /** They know where the transactions began that a segment aborts. */
-    private CompletableFuture<ProducerStates> producersAt(long offset, List<History> known) {
+    private CompletableFuture<ProducerStates> producersAt(long offset, List<SegmentChain> known) {
         snapshots.headMap(offset).clear();
         ByteBuffer cached = snapshots.get(offset);
         CompletableFuture<Optional<ByteBuffer>> snapshot = cached != null
@@ -152,7 +153,7 @@ final class UnlistedSegments {
      *
      * @param undecided the objects with records that their uploader may still delete; they are copied to another name
      */
-    CompletableFuture<List<RemoteSegment>> complete(History history, Set<String> undecided) {
+    CompletableFuture<List<RemoteSegment>> complete(SegmentChain history, Set<String> undecided) {
         Deque<RemoteSegment> done = new ArrayDeque<>();
         CompletableFuture<?> last = completedFuture(true);
         for (int i = history.segments().size() - 1; i >= 0; i--) {
@@ -171,7 +172,7 @@ final class UnlistedSegments {
     }
 
     private CompletableFuture<RemoteSegment> withIndex(
-            RemoteSegment segment, Found facts, @Nullable RemoteSegment next, History history) {
+            RemoteSegment segment, Found facts, @Nullable RemoteSegment next, SegmentChain history) {
         if (segment.aborted() > 0) {
             return completedFuture(segment);
         }
@@ -192,7 +193,7 @@ final class UnlistedSegments {
         });
     }
 
-    private List<AbortedTransaction> abortedOnDiskAfter(History history) {
+    private List<AbortedTransaction> abortedOnDiskAfter(SegmentChain history) {
         Log log = replica.log();
         long end = history.endOffset();
         return !replica.hasEnded()

@@ -12,12 +12,12 @@ public final class UploadTurns {
     /** A sweep holds the keys of a partition in memory, and each new leader wants one. */
     private static final int SWEEPS = 2;
 
-    final Turns uploads;
-    final Turns sweeps;
+    final UploadLimiter uploads;
+    final UploadLimiter sweeps;
 
     /** Takes the loop that owns the queues. */
     public UploadTurns(Loop loop, Clock clock, Supplier<RemoteConfig> config) {
-        uploads = new Turns(
+        uploads = new UploadLimiter(
                 loop,
                 clock,
                 () -> {
@@ -25,6 +25,6 @@ public final class UploadTurns {
                     return atOnce > 0 ? atOnce : DEFAULT_UPLOADS;
                 },
                 () -> config.get().settings().getLong("remote.log.manager.copy.max.bytes.per.second"));
-        sweeps = new Turns(loop, clock, () -> SWEEPS, () -> Long.MAX_VALUE);
+        sweeps = new UploadLimiter(loop, clock, () -> SWEEPS, () -> Long.MAX_VALUE);
     }
 }

@@ -54,7 +54,7 @@ final class Uploads implements Duty {
 
     Uploads(
             TieredReplica replica,
-            Turns turns,
+            UploadLimiter turns,
             Orphans orphans,
             UploadMeter meter,
             Supplier<CompletableFuture<Boolean>> describeTopic) {

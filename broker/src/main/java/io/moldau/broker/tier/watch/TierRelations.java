@@ -1,6 +1,6 @@
 package io.moldau.broker.tier.watch;
 
-import io.moldau.broker.inspect.relations.Source;
+import io.moldau.broker.snapshot.Source;
 import io.moldau.broker.tier.TierShard;
 import io.moldau.protocol.relations.View;
 import io.moldau.protocol.runtime.Loop;

@@ -3,7 +3,12 @@ package io.moldau.broker.api.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.OneBroker;
 import io.moldau.broker.api.ServedHandlers;
+import io.moldau.broker.api.configs.ConfigResource;
+import io.moldau.broker.api.configs.FakeLogLevels;
+import io.moldau.broker.api.configs.IncrementalAlterConfigsHandler;
+import io.moldau.broker.api.configs.Loggers;
 import io.moldau.broker.network.Request;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.protocol.api.ApiKey;

@@ -3,6 +3,7 @@ package io.moldau.broker.api.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.api.OneBroker;
 import io.moldau.broker.api.ServedHandlers;
 import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.metadata.FinalizedFeatures;

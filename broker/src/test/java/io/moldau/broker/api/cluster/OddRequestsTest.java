@@ -3,7 +3,16 @@ package io.moldau.broker.api.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.ProcessorTime;
+import io.moldau.broker.api.OneBroker;
 import io.moldau.broker.api.ServedHandlers;
+import io.moldau.broker.api.configs.DescribeConfigsHandler;
+import io.moldau.broker.api.configs.FakeLogLevels;
+import io.moldau.broker.api.configs.Loggers;
+import io.moldau.broker.api.topics.AutoCreation;
+import io.moldau.broker.api.topics.CreateTopicsHandler;
+import io.moldau.broker.api.topics.DeleteTopicsHandler;
+import io.moldau.broker.api.topics.ElectLeadersHandler;
+import io.moldau.broker.api.topics.MetadataHandler;
 import io.moldau.protocol.api.EqualHashes;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.CreateTopicsRequest;

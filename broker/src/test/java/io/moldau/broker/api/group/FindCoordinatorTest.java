@@ -3,8 +3,8 @@ package io.moldau.broker.api.group;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.api.cluster.AutoCreation;
-import io.moldau.broker.api.cluster.OneBroker;
+import io.moldau.broker.api.OneBroker;
+import io.moldau.broker.api.topics.AutoCreation;
 import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.broker.coordinator.txn.TransactionCoordinatorLookup;
 import io.moldau.broker.metadata.MetadataImage;

@@ -2,8 +2,8 @@ package io.moldau.broker.api.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.api.OneBroker;
 import io.moldau.broker.api.ServedHandlers;
-import io.moldau.broker.api.cluster.OneBroker;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.AlterClientQuotasRequest;

@@ -2,7 +2,7 @@ package io.moldau.broker.coordinator.group;
 
 import io.moldau.broker.coordinator.group.consumer.ConsumerPorts;
 import io.moldau.broker.coordinator.group.record.PartitionId;
-import io.moldau.broker.coordinator.group.share.SharePorts;
+import io.moldau.broker.coordinator.group.share.ShareGroupPorts;
 import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.PartitionMetadata;
@@ -66,8 +66,8 @@ public final class FakeSurroundings {
                 });
     }
 
-    public SharePorts sharePorts() {
-        return new SharePorts(this::image, () -> features, group -> shareSettings, DISCONNECT_MS);
+    public ShareGroupPorts sharePorts() {
+        return new ShareGroupPorts(this::image, () -> features, group -> shareSettings, DISCONNECT_MS);
     }
 
     public void level(int level) {

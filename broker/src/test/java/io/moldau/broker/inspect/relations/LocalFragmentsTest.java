@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.relations.Row;
+import io.moldau.broker.snapshot.Source;
 import io.moldau.protocol.message.FetchRelationsRequest;
 import io.moldau.protocol.message.FetchRelationsRequest.WantedRelation;
 import io.moldau.protocol.message.FetchRelationsResponse;

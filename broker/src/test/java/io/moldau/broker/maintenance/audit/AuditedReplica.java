@@ -46,7 +46,7 @@ import java.util.stream.IntStream;
 /**
  * A replica on a disk in memory, which reads the other replicas of its list directly. Its broker id is its place there.
  */
-final class AuditedReplica implements Peers, ReplicaAudit.Listener {
+final class AuditedReplica implements ReplicaPeers, ReplicaAudit.Listener {
     /** The size of the batches of {@link #withRecords}, which have two records each. */
     static final int BATCH_BYTES = Batches.of(2, 1).sizeInBytes();
 

@@ -40,7 +40,7 @@ class RecoveryFileTest {
         MetadataBackup backup = RecoveryFile.BACKUP.decode("sample", BACKUP_V0);
 
         assertThat(backup.takenMs()).isEqualTo(1_700_000_000_000L);
-        assertThat(Reconciliation.clusterIdOf(RecoveryFile.treeOf(backup))).contains("ours");
+        assertThat(TreeCorrection.clusterIdOf(RecoveryFile.treeOf(backup))).contains("ours");
         assertThat(RecoveryFile.treeOf(backup).get(StorePaths.BROKER_SEQUENCE)).returns(3, StoredNode::version);
         assertThat(RecoveryFile.BACKUP.encode(backup)).isEqualTo(BACKUP_V0);
     }

@@ -2,6 +2,10 @@ package io.moldau.broker.share.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.coordinator.sharestate.SharePartitionKey;
+import io.moldau.broker.coordinator.sharestate.ShareState;
+import io.moldau.broker.coordinator.sharestate.StateCall;
+import io.moldau.broker.coordinator.sharestate.StateReply;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.wire.Uuid;
 import io.moldau.sim.runtime.SimLoop;

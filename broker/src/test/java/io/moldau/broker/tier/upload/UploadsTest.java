@@ -247,7 +247,7 @@ class UploadsTest {
 
     @Test
     void turnsAreGrantedInOrderAndAFewAtOnce() {
-        var turns = new Turns(timeline.loop("turns"), timeline.clock(), () -> 2, () -> Long.MAX_VALUE);
+        var turns = new UploadLimiter(timeline.loop("turns"), timeline.clock(), () -> 2, () -> Long.MAX_VALUE);
         List<Integer> granted = new ArrayList<>();
         List.of(1, 2, 3, 4).forEach(each -> turns.request(1 << 30, () -> granted.add(each)));
         timeline.runReady();

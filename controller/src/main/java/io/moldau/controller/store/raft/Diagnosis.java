@@ -17,11 +17,11 @@ final class Diagnosis {
 
     private final QuorumContext context;
     private final Peers peers;
-    private final Strangers strangers;
+    private final ForeignQuorums strangers;
     private final LocalMember local;
     private final Isolation isolation;
 
-    Diagnosis(QuorumContext context, Peers peers, Strangers strangers, LocalMember local, Isolation isolation) {
+    Diagnosis(QuorumContext context, Peers peers, ForeignQuorums strangers, LocalMember local, Isolation isolation) {
         this.context = context;
         this.peers = peers;
         this.strangers = strangers;
@@ -133,7 +133,7 @@ final class Diagnosis {
                     "the recovered quorum waits until half of quorum.voters have joined it, because the others could"
                             + " still run the former quorum",
                     "Start the other voters, and take those that are gone for good out of quorum.voters."));
-        } else if (Lineage.isRecovered(own.quorumId())
+        } else if (QuorumLineage.isRecovered(own.quorumId())
                 && peers.configured().containsKey(context.brokerId())
                 && own.members().voters().size() < context.voters().size()
                 && own.members().voters().stream().noneMatch(voter -> voter.id() == context.brokerId())) {

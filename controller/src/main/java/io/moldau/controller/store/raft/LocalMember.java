@@ -175,7 +175,7 @@ final class LocalMember {
         if (!next.holdsLog()) {
             stopEngine();
         } else if (stored != null
-                && Lineage.isRecovered(next.quorumId())
+                && QuorumLineage.isRecovered(next.quorumId())
                 && next.members().index() == 0) {
             founding = stored;
         } else if (stored != null) {

@@ -31,7 +31,7 @@ public final class Quorum {
     private final Lifetime lifetime = new Lifetime();
     private final Events events = new Events();
     private final Peers peers;
-    private final Strangers strangers;
+    private final ForeignQuorums strangers;
     private final Marks marks;
     private final Formation formation;
     private final StoreState state;
@@ -67,7 +67,7 @@ public final class Quorum {
         this.silence = hangTimeoutMs > 0 ? Optional.of(new LeaderSilence(context, hangTimeoutMs)) : Optional.empty();
         this.context = context;
         this.peers = new Peers(context);
-        this.strangers = new Strangers(context);
+        this.strangers = new ForeignQuorums(context);
         this.marks = new Marks(context, peers);
         this.formation = new Formation(context, peers);
         this.state = new StoreState(context.chunkBytes(), context.snapshotEntries(), this::onApplied);
@@ -172,9 +172,10 @@ public final class Quorum {
         Uuid other = envelope.quorumId();
         String clusterId = context.clusterId().get();
         if (envelope.message() instanceof QuorumMessage.Announce announce) {
-            if (Lineage.isLater(own, other)) {
+            if (QuorumLineage.isLater(own, other)) {
                 announceTo(envelope.from().address(), false);
-            } else if (Lineage.isLater(other, own) && (clusterId == null || Lineage.isOfCluster(other, clusterId))) {
+            } else if (QuorumLineage.isLater(other, own)
+                    && (clusterId == null || QuorumLineage.isOfCluster(other, clusterId))) {
                 if (strangers.isConfigured(envelope.from(), other, false)) {
                     giveWay(announce);
                     return ErrorCode.NONE;
@@ -307,7 +308,7 @@ public final class Quorum {
         // A recovered quorum calls the members of the former one, which may have a leader of their own.
         if (leader == null
                 || asksVoters
-                || Lineage.isRecovered(local.membership().quorumId())) {
+                || QuorumLineage.isRecovered(local.membership().quorumId())) {
             addresses.addAll(otherConfiguredVoters());
         }
         if (leading != null) {

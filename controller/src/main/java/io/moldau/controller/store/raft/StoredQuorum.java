@@ -54,7 +54,7 @@ public final class StoredQuorum {
                 state.tree().czxid(),
                 lastTerm,
                 lastIndex,
-                Lineage.foundedMs(membership.quorumId()),
+                QuorumLineage.foundedMs(membership.quorumId()),
                 membership.members().voters(),
                 membership.holdsLog());
     }
@@ -71,7 +71,8 @@ public final class StoredQuorum {
             int brokerId, HostPort address, Map<String, StoredNode> nodes, long czxidFloor, long nowMs) {
         String clusterId = QuorumImage.clusterIdIn(nodes)
                 .orElseThrow(() -> new IllegalArgumentException("the nodes lack " + StorePaths.CLUSTER_ID));
-        Uuid quorumId = Lineage.quorumId(clusterId, Math.max(nowMs, Lineage.foundedMs(membership.quorumId()) + 1));
+        Uuid quorumId =
+                QuorumLineage.quorumId(clusterId, Math.max(nowMs, QuorumLineage.foundedMs(membership.quorumId()) + 1));
         Members first = new Members(0, List.of(new Member(brokerId, quorumId, address)), List.of());
         long czxid = nodes.values().stream()
                 .mapToLong(StoredNode::czxid)

@@ -96,7 +96,7 @@ final class ClassicBytes {
     /** An assignment in the version of a member's subscription. */
     static byte[] assignmentFor(
             ConsumerGroupMemberMetadataValue member, Collection<PartitionId> partitions, MetadataImage image) {
-        List<ConsumerProtocolAssignment.TopicPartitions> topics = Descriptions.byName(
+        List<ConsumerProtocolAssignment.TopicPartitions> topics = ConsumerGroupViews.byName(
                 partitions,
                 image,
                 (topic, numbers) -> new ConsumerProtocolAssignment.TopicPartitions(topic.name(), numbers));

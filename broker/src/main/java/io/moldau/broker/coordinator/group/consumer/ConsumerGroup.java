@@ -269,7 +269,7 @@ final class ConsumerGroup implements Group {
             TopicMetadata topic = image.topic(partition.topic());
             return topic != null && stored.subscribes(member, topic.name());
         };
-        MemberAssignment next = new Reconciliation(
+        MemberAssignment next = new MemberReconciliation(
                         held, stored.targetEpoch(), stored.target(memberId), subscribed, stored::isHeld, owned)
                 .next(resubscribed);
         if (!next.equals(held)) {
@@ -354,12 +354,12 @@ final class ConsumerGroup implements Group {
 
     @Override
     public ListedGroup summary() {
-        return Descriptions.summary(id, stored);
+        return ConsumerGroupViews.summary(id, stored);
     }
 
     @Override
     public DescribeGroupsResponse.DescribedGroup describe() {
-        return Descriptions.asClassic(id, stored, settings());
+        return ConsumerGroupViews.asClassic(id, stored, settings());
     }
 
     @Override

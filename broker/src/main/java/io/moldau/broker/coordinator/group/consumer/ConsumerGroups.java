@@ -137,7 +137,7 @@ public final class ConsumerGroups {
         StoredConsumerGroup stored = context.stored().consumerGroup(id);
         return stored == null
                 ? null
-                : Descriptions.describe(
+                : ConsumerGroupViews.describe(
                         id, stored, ports.settings().apply(id), ports.image().get());
     }
 

@@ -128,7 +128,7 @@ final class Heartbeats {
         group.targets().update();
         MemberAssignment before = stored.assignment(memberId);
         MemberAssignment held = group.reconcile(memberId, owned, resubscribed);
-        int intervalMs = Pace.intervalMs(group, memberId, settings.heartbeatIntervalMs());
+        int intervalMs = HeartbeatInterval.intervalMs(group, memberId, settings.heartbeatIntervalMs());
         group.liveness().expect(memberId, intervalMs);
         boolean tells = call.isFull() || !held.assigned().equals(before.assigned());
         return new ConsumerGroupHeartbeatResponse(

@@ -1,8 +1,8 @@
 package io.moldau.broker.coordinator.group.record;
 
 import io.moldau.broker.coordinator.Versioned;
-import io.moldau.broker.share.state.SharePartitionKey;
-import io.moldau.broker.share.state.ShareStateBytes;
+import io.moldau.broker.coordinator.sharestate.SharePartitionKey;
+import io.moldau.broker.coordinator.sharestate.ShareStateBytes;
 import io.moldau.protocol.message.ShareStateKey;
 import io.moldau.protocol.message.ShareStateValue;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.moldau.broker.coordinator.group.record;
 
-import io.moldau.broker.share.state.ShareState;
-import io.moldau.broker.share.state.StateCall;
+import io.moldau.broker.coordinator.sharestate.ShareState;
+import io.moldau.broker.coordinator.sharestate.StateCall;
 
 /**
  * The delivery state of one share partition, with what fences its writers. Immutable.

@@ -1,6 +1,6 @@
 package io.moldau.broker.coordinator.group.record;
 
-import io.moldau.broker.share.state.SharePartitionKey;
+import io.moldau.broker.coordinator.sharestate.SharePartitionKey;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

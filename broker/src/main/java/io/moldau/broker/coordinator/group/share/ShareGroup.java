@@ -62,7 +62,7 @@ final class ShareGroup implements Group {
 
     private final String id;
     private final ShardContext context;
-    private final SharePorts ports;
+    private final ShareGroupPorts ports;
     private final Groups groups;
     private final StoredShareGroup stored;
     private final GroupLog log;
@@ -80,7 +80,7 @@ final class ShareGroup implements Group {
     private long unsettledUntilMs = Long.MIN_VALUE;
 
     /** Continues a group from the log. This coordinator has heard no member yet, so all sessions start now. */
-    ShareGroup(String id, StoredShareGroup stored, ShardContext context, SharePorts ports, Groups groups) {
+    ShareGroup(String id, StoredShareGroup stored, ShardContext context, ShareGroupPorts ports, Groups groups) {
         this.id = id;
         this.stored = stored;
         this.context = context;

@@ -38,10 +38,10 @@ public final class ShareGroups {
     public static final String TYPE = "share";
 
     private final ShardContext context;
-    private final SharePorts ports;
+    private final ShareGroupPorts ports;
     private final Groups groups;
 
-    public ShareGroups(ShardContext context, SharePorts ports, Groups groups) {
+    public ShareGroups(ShardContext context, ShareGroupPorts ports, Groups groups) {
         this.context = context;
         this.ports = ports;
         this.groups = groups;

@@ -22,13 +22,13 @@ final class CompiledRule {
     private final List<RowPattern> atoms = new ArrayList<>();
     private final Map<RowPattern, Join.Step> plans = new HashMap<>();
 
-    CompiledRule(Rule rule, Program program, Function<String, Table> tables) {
+    CompiledRule(Rule rule, Program program, Function<String, RelationRows> tables) {
         this.rule = rule;
         SortedMap<Integer, Term> headTerms = new TreeMap<>();
         rule.head().forEach(term -> headTerms.put(headTerms.size(), term));
         this.head = new RowPattern(tables.apply(rule.relation()), headTerms);
         for (Atom atom : rule.atoms()) {
-            Table table = tables.apply(atom.relation());
+            RelationRows table = tables.apply(atom.relation());
             SortedMap<Integer, Term> terms = new TreeMap<>();
             program.terms(atom)
                     .forEach((column, term) -> terms.put(table.columns().indexOf(column), term));
@@ -41,7 +41,7 @@ final class CompiledRule {
     }
 
     /** The table that the rule derives. */
-    Table target() {
+    RelationRows target() {
         return head.table();
     }
 
@@ -50,7 +50,7 @@ final class CompiledRule {
     }
 
     /** The table that an atom reads. */
-    Table source(int atom) {
+    RelationRows source(int atom) {
         return atoms.get(atom).table();
     }
 
@@ -94,7 +94,7 @@ final class CompiledRule {
         Join.Step plan = planAfter(atom);
         boolean isNegated = rule.atoms().get(atom).isNegated();
         Set<Tuple> negatedKeys = new HashSet<>();
-        for (Table.Entry entry : pattern.table().changed()) {
+        for (RelationRows.Entry entry : pattern.table().changed()) {
             if (entry.change() == 0 || !join.bind(pattern, entry.row())) {
                 continue;
             }
@@ -110,7 +110,8 @@ final class CompiledRule {
 
     /** 1 if the last matching row is gone, -1 if the first has come, otherwise 0. */
     private static long changeOfAbsence(RowPattern pattern, Join join) {
-        return (join.exists(pattern, Table.Version.OLD) ? 1 : 0) - (join.exists(pattern, Table.Version.NEW) ? 1L : 0L);
+        return (join.exists(pattern, RelationRows.Version.OLD) ? 1 : 0)
+                - (join.exists(pattern, RelationRows.Version.NEW) ? 1L : 0L);
     }
 
     /** A rule that needs a row of an empty table costs neither time nor indexes. */

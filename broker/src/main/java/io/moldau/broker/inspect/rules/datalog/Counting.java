@@ -13,7 +13,7 @@ import java.util.function.ObjLongConsumer;
  */
 final class Counting implements Maintenance {
     private final List<CompiledRule> rules;
-    private final Table target;
+    private final RelationRows target;
     private final Map<CompiledRule, Aggregation> aggregations = new LinkedHashMap<>();
 
     Counting(List<CompiledRule> rules) {

@@ -18,7 +18,7 @@ final class DeleteRederive implements Maintenance {
     private static final int INSERT = 1;
 
     private final List<CompiledRule> rules;
-    private final Set<Table> targets;
+    private final Set<RelationRows> targets;
 
     DeleteRederive(List<CompiledRule> rules) {
         this.rules = rules;
@@ -40,8 +40,9 @@ final class DeleteRederive implements Maintenance {
 
         Fixpoint insertion = new Fixpoint(INSERT, meter);
         for (CompiledRule rule : rules) {
-            List<Tuple> deleted =
-                    rule.target().changed().stream().map(Table.Entry::row).toList();
+            List<Tuple> deleted = rule.target().changed().stream()
+                    .map(RelationRows.Entry::row)
+                    .toList();
             rule.rederive(deleted, insertion.join(rule));
         }
         insertion.startFromLowerStrata();
@@ -50,12 +51,12 @@ final class DeleteRederive implements Maintenance {
 
     @Override
     public long bytesHeld() {
-        return targets.stream().mapToLong(Table::rowBytes).sum();
+        return targets.stream().mapToLong(RelationRows::rowBytes).sum();
     }
 
     @Override
     public long rowsHeld() {
-        return targets.stream().mapToLong(Table::size).sum();
+        return targets.stream().mapToLong(RelationRows::size).sum();
     }
 
     /** Deletes what follows from the old versions of the tables, or inserts what follows from the new ones. */
@@ -64,7 +65,7 @@ final class DeleteRederive implements Maintenance {
         private final BudgetMeter meter;
 
         /** The rows that the next iteration deletes or inserts. */
-        private Map<Table, Set<Tuple>> found = new LinkedHashMap<>();
+        private Map<RelationRows, Set<Tuple>> found = new LinkedHashMap<>();
 
         Fixpoint(int sign, BudgetMeter meter) {
             this.sign = sign;
@@ -95,7 +96,7 @@ final class DeleteRederive implements Maintenance {
 
         void iterate() {
             while (!found.isEmpty()) {
-                Map<Table, Set<Tuple>> delta = found;
+                Map<RelationRows, Set<Tuple>> delta = found;
                 found = new LinkedHashMap<>();
                 delta.forEach((table, rows) -> rows.forEach(row -> table.add(row, sign)));
                 for (CompiledRule rule : rules) {

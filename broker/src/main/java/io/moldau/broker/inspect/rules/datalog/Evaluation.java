@@ -21,7 +21,7 @@ public final class Evaluation {
     private record Maintained(Stratum stratum, Maintenance maintenance, boolean isExempt) {}
 
     private final Budget budget;
-    private final Map<String, Table> tables = new HashMap<>();
+    private final Map<String, RelationRows> tables = new HashMap<>();
     private final Map<String, Derived> results = new LinkedHashMap<>();
 
     /** The strata that have not failed, from the lowest. */
@@ -32,9 +32,10 @@ public final class Evaluation {
     /** Begins with empty inputs. */
     public Evaluation(Program program, Budget budget) {
         this.budget = budget;
-        program.inputs().forEach(input -> tables.put(input.name(), new Table(input.columns(), false)));
+        program.inputs().forEach(input -> tables.put(input.name(), new RelationRows(input.columns(), false)));
         for (Declaration declaration : program.declarations()) {
-            tables.put(declaration.name(), new Table(declaration.signature().columns(), true));
+            tables.put(
+                    declaration.name(), new RelationRows(declaration.signature().columns(), true));
             results.put(declaration.name(), new Derived(declaration, List.of(), null));
         }
         for (Stratum stratum : program.strata()) {
@@ -93,7 +94,8 @@ public final class Evaluation {
 
     /** Brings a stratum up to date, or returns why it has failed. */
     private Optional<String> maintain(Maintained next) {
-        long indexBytes = tables.values().stream().mapToLong(Table::indexBytes).sum();
+        long indexBytes =
+                tables.values().stream().mapToLong(RelationRows::indexBytes).sum();
         BudgetMeter meter = new BudgetMeter(
                 budget, next.isExempt(), held(Maintenance::rowsHeld), held(Maintenance::bytesHeld) + indexBytes);
         try {
@@ -119,7 +121,7 @@ public final class Evaluation {
                 .sum();
     }
 
-    private void commit(String relation, Table table) {
+    private void commit(String relation, RelationRows table) {
         boolean hasChanged = table.changed().stream().anyMatch(entry -> entry.change() != 0);
         table.commit();
         if (hasChanged) {
@@ -127,7 +129,7 @@ public final class Evaluation {
         }
     }
 
-    private Table table(String relation) {
+    private RelationRows table(String relation) {
         return Objects.requireNonNull(tables.get(relation), relation);
     }
 }

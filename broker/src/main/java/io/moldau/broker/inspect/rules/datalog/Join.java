@@ -40,7 +40,7 @@ final class Join {
 
     /** Continues with each row of an atom that matches {@code key}, and binds the variables of {@code rest} to it. */
     void scan(int atom, RowPattern key, RowPattern rest, long weight, Step next) {
-        for (Table.Entry entry : find(key)) {
+        for (RelationRows.Entry entry : find(key)) {
             long copies = entry.weight(versionOf(atom));
             if (bind(rest, entry.row()) && copies > 0) {
                 next.run(this, Math.multiplyExact(weight, copies));
@@ -56,8 +56,8 @@ final class Join {
     }
 
     /** Whether a row matches a pattern whose variables are bound. */
-    boolean exists(RowPattern pattern, Table.Version version) {
-        for (Table.Entry entry : find(pattern)) {
+    boolean exists(RowPattern pattern, RelationRows.Version version) {
+        for (RelationRows.Entry entry : find(pattern)) {
             meter.step(rule);
             if (entry.weight(version) > 0) {
                 return true;
@@ -66,7 +66,7 @@ final class Join {
         return false;
     }
 
-    private Collection<Table.Entry> find(RowPattern key) {
+    private Collection<RelationRows.Entry> find(RowPattern key) {
         meter.allocate(rule, key.bytesToFind());
         return key.find(bindings);
     }
@@ -93,7 +93,7 @@ final class Join {
         }
     }
 
-    private Table.Version versionOf(int atom) {
-        return atom < firstOldAtom ? Table.Version.NEW : Table.Version.OLD;
+    private RelationRows.Version versionOf(int atom) {
+        return atom < firstOldAtom ? RelationRows.Version.NEW : RelationRows.Version.OLD;
     }
 }

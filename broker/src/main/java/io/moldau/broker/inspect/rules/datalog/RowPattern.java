@@ -11,18 +11,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Terms that stand for some columns of a table. Null in one of these columns matches nothing, as in SQL. */
 final class RowPattern {
-    private final Table table;
+    private final RelationRows table;
     private final int[] columns;
     private final Term[] terms;
 
     /** @param terms by the number of their column */
-    RowPattern(Table table, SortedMap<Integer, Term> terms) {
+    RowPattern(RelationRows table, SortedMap<Integer, Term> terms) {
         this.table = table;
         this.columns = terms.keySet().stream().mapToInt(Integer::intValue).toArray();
         this.terms = terms.values().toArray(Term[]::new);
     }
 
-    Table table() {
+    RelationRows table() {
         return table;
     }
 
@@ -55,12 +55,12 @@ final class RowPattern {
     }
 
     /** The entries that match, when all variables are bound. */
-    Collection<Table.Entry> find(@Nullable Object[] bindings) {
+    Collection<RelationRows.Entry> find(@Nullable Object[] bindings) {
         Tuple key = evaluate(bindings);
         return key == null ? List.of() : table.find(columns, key);
     }
 
-    /** See {@link Table#bytesToFind}. */
+    /** See {@link RelationRows#bytesToFind}. */
     long bytesToFind() {
         return table.bytesToFind(columns);
     }

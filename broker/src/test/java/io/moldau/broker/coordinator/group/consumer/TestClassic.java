@@ -143,7 +143,7 @@ final class TestClassic {
     private JoinGroupRequest join() {
         ConsumerProtocolSubscription subscription = ConsumerProtocolSubscription.builder()
                 .topics(List.of("orders"))
-                .ownedPartitions(Descriptions.byName(
+                .ownedPartitions(ConsumerGroupViews.byName(
                         owned,
                         fixture.cluster.image(),
                         (topic, numbers) -> new ConsumerProtocolSubscription.TopicPartitions(topic.name(), numbers)))

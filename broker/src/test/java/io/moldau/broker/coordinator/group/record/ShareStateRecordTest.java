@@ -3,10 +3,10 @@ package io.moldau.broker.coordinator.group.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.moldau.broker.share.state.RecordState;
-import io.moldau.broker.share.state.SharePartitionKey;
-import io.moldau.broker.share.state.ShareState;
-import io.moldau.broker.share.state.ShareState.Range;
+import io.moldau.broker.coordinator.sharestate.RecordState;
+import io.moldau.broker.coordinator.sharestate.SharePartitionKey;
+import io.moldau.broker.coordinator.sharestate.ShareState;
+import io.moldau.broker.coordinator.sharestate.ShareState.Range;
 import io.moldau.protocol.wire.Uuid;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,5 +1,0 @@
-/** The APIs by which an operator sees what the bucket has, and restores it. */
-@NullMarked
-package io.moldau.broker.api.remote;
-
-import org.jspecify.annotations.NullMarked;
