@@ -87,7 +87,7 @@ final class SequenceRules {
         }
         // A follower keeps what lies below an unordered start of its leader in place, and raises an alarm.
         List<Owed> setAside = skipped.stream()
-                .filter(record -> !isBelowStartOnFollower(record))
+                .filter(record -> !isBelowStartOnFollower(record) && !awaitsSweep(record))
                 .filter(record -> blocked.stream().noneMatch(offset -> offset < record.offset()))
                 .toList();
         requireListed(setAside);
@@ -104,6 +104,11 @@ final class SequenceRules {
                 && cluster.replicas().isEmpty()
                 && !isLossNoted()
                 && world.bucket().keys(Bucket.TOPICS).stream().noneMatch(key -> key.endsWith(TopicFile.NAME));
+    }
+
+    /** No leader sweeps while its topic is unconfirmed, or the bucket lacks records. */
+    private boolean awaitsSweep(Owed record) {
+        return isAlarmed() && record.places().stream().allMatch(place -> place.endsWith("/orphans"));
     }
 
     private boolean isLossNoted() {

@@ -68,7 +68,8 @@ final class Stored {
     }
 
     /**
-     * The logs of these topics in a bucket. A segment that is no part of its partition counts as a stray, also an orphan.
+     * The logs of these topics in a bucket. What a manifest has set aside is a stray, and so is all in a directory without
+     * a manifest. The orphans are a stray too, whose place ends with {@code /orphans}.
      */
     static List<Log> logs(SimObjectStore bucket, Set<String> topics) {
         Map<String, List<String>> objects = new LinkedHashMap<>();
@@ -87,10 +88,15 @@ final class Stored {
                 List<String> live = listed == null
                         ? List.of()
                         : listed.live().stream().map(listed::keyOf).toList();
-                List<String> aside =
-                        keys.stream().filter(key -> !live.contains(key)).toList();
+                List<String> aside = listed == null
+                        ? keys
+                        : listed.setAside().stream().map(listed::keyOf).toList();
+                List<String> orphans = keys.stream()
+                        .filter(key -> !live.contains(key) && !aside.contains(key))
+                        .toList();
                 logs.add(log(bucket, directory, partition, false, live));
                 logs.add(log(bucket, directory + "stray", partition, true, aside));
+                logs.add(log(bucket, directory + "orphans", partition, true, orphans));
             }
         });
         return logs;
