@@ -320,6 +320,12 @@ class TierRestoreStoriesTest {
         assertThat(restore(next, order()).errorCode()).isZero();
 
         assertContinuesAt(next, end);
+        if (unlisted == 1) {
+            // A former owner that is alive may still give that upload up.
+            assertThat(manifest(next).segments())
+                    .map(RemoteSegment::name)
+                    .doesNotContain(lastSegment().name());
+        }
     }
 
     @Test

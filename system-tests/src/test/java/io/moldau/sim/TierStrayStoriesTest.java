@@ -267,6 +267,27 @@ class TierStrayStoriesTest {
     }
 
     @Test
+    void anObjectThatIsPutBackBelowARebuiltStartIsAStray() {
+        begin(1);
+        write();
+        BucketLog before = remote();
+        String key = before.keyOf(before.segments().get(0));
+        byte[] object = world.bucket().bytes(key);
+        world.broker(1).kill();
+        world.broker(1).loseDisk(0);
+        world.bucket().remove(before.directory() + "manifest.json");
+        world.bucket().remove(key);
+        world.broker(1).start();
+        world.runFor(20_000);
+
+        world.bucket().put(key, object);
+        world.broker(1).restart();
+        world.runFor(20_000);
+
+        assertThat(inBucket().startOffset()).isZero();
+    }
+
+    @Test
     void aFollowerUploadsWhatTheBucketHasLostBeforeItSkipsAhead() {
         begin(2);
         SimNode follower = world.broker(3 - world.store().leader(remote().partition()));

@@ -231,6 +231,11 @@ public record Manifest(
                 + segments.stream().mapToLong(RemoteSegment::sizeInBytes).sum();
     }
 
+    /** The offset below which a user is known to have ordered the records deleted. */
+    public long orderedStart() {
+        return assumedStart > 0 ? 0 : startOffset;
+    }
+
     public int segmentCount() {
         return pages.stream().mapToInt(ManifestPage::segments).sum() + segments.size();
     }

@@ -3,6 +3,7 @@ package io.moldau.broker.tier.upload;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.moldau.broker.log.Log;
+import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.broker.tier.TieredReplica;
 import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.RemotePartition;
@@ -10,6 +11,7 @@ import io.moldau.broker.tier.bucket.RemoteSegment;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
@@ -23,9 +25,16 @@ final class OrphanProof {
     private final Log log;
     private final Manifest manifest;
     private final Map<Long, List<RemoteSegment>> listedByBase;
+    private final List<RemoteSegment> lost;
 
-    /** @param listed the manifest's segments, also those that are set aside */
-    OrphanProof(TieredReplica replica, Manifest manifest, List<RemoteSegment> listed) {
+    /**
+     * @param listed the manifest's segments, also those that are set aside
+     * @param present the names of the partition's objects
+     */
+    OrphanProof(TieredReplica replica, Manifest manifest, List<RemoteSegment> listed, Set<String> present) {
+        this.lost = listed.stream()
+                .filter(each -> !present.contains(each.name() + SegmentFiles.LOG))
+                .toList();
         this.replica = replica;
         this.objects = replica.objects();
         this.log = replica.log();
@@ -36,7 +45,7 @@ final class OrphanProof {
     /** Whether the only segment of a history may be deleted. */
     CompletableFuture<Boolean> mayGo(SegmentChain orphan) {
         RemoteSegment segment = orphan.segments().get(0);
-        if (segment.endOffset() <= manifest.startOffset()) {
+        if (segment.endOffset() <= manifest.orderedStart()) {
             return completedFuture(true);
         }
         return hasCopy(segment, segment.baseOffset(), 0)
@@ -89,6 +98,10 @@ final class OrphanProof {
     private boolean hasSameEpochs(SegmentChain orphan) {
         long end = orphan.endOffset();
         return end <= log.endOffset()
+                && orphan.baseOffset() >= manifest.assumedStart()
+                && lost.stream()
+                        .noneMatch(each ->
+                                each.offsets().overlaps(orphan.segments().get(0).offsets()))
                 && Math.min(end, log.localStartOffset()) <= Math.max(manifest.endOffset(), log.orderedStartOffset())
                 && Lineage.commonEnd(log.epochs().entries(), orphan.epochs(), end) == end;
     }

@@ -108,9 +108,10 @@ public final class Salvage {
         basis.setAside().forEach(aside -> lostPages.add(aside.page().name()));
         return objects.list(object -> {
                     lostPages.remove(objects.nameOf(object));
-                    isOld |= wasListedLater(objects.nameOf(object));
                     if (reachesBeyondLog(object)) {
                         undecided.add(objects.nameOf(object));
+                    } else {
+                        isOld |= wasListedLater(objects.nameOf(object));
                     }
                 })
                 .thenCompose(listed -> {

@@ -3,6 +3,7 @@ package io.moldau.broker.tier.upload;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.moldau.broker.log.checkpoint.EpochStart;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.broker.tier.TieredReplica;
 import io.moldau.broker.tier.bucket.LostRecordsException;
@@ -81,7 +82,7 @@ public final class Sweep {
     private CompletableFuture<Void> run(
             List<RemoteSegment> dropped, List<ObjectStore.Unfinished> unfinished, Runnable onMissing) {
         CompletableFuture<Void> swept = findOrphans(onMissing)
-                .thenCompose(listed -> spareUnproven(listed, dropped))
+                .thenCompose(listed -> findDoubtful(dropped).thenCompose(doubtful -> spareUnproven(doubtful, listed)))
                 .thenCompose(proven -> delete());
         for (ObjectStore.Unfinished upload : unfinished) {
             if (ObjectNames.isDecidedBy(
@@ -115,16 +116,26 @@ public final class Sweep {
         });
     }
 
-    private CompletableFuture<?> spareUnproven(List<RemoteSegment> listed, List<RemoteSegment> dropped) {
-        // Retention leaves whole pages of segments to the sweep, which does not download those.
-        long expiredEnd = present.keySet().stream()
-                .mapToLong(ObjectNames::baseOffsetOf)
-                .filter(base -> base <= manifest.startOffset())
-                .reduce(0, Math::max);
+    /** The orphans that need a proof. Retention leaves whole pages of segments to the sweep, which need none. */
+    private CompletableFuture<Set<String>> findDoubtful(List<RemoteSegment> dropped) {
         Set<String> doubtful = new TreeSet<>(orphans);
-        doubtful.removeIf(name -> ObjectNames.baseOffsetOf(name) < expiredEnd);
+        doubtful.removeIf(name -> ObjectNames.baseOffsetOf(name) < 0);
         dropped.forEach(each -> doubtful.remove(each.name() + SegmentFiles.LOG));
-        var proof = new OrphanProof(replica, manifest, listed);
+        CompletableFuture<?> last = completedFuture(true);
+        for (String name : orphans) {
+            if (ObjectNames.isPage(name) && !doubtful.isEmpty()) {
+                // The segments of an unreadable page stay doubtful.
+                last = last.thenCompose(before -> objects.segmentsOfPage(name).exceptionally(error -> List.of()))
+                        .thenAccept(paged -> paged.stream()
+                                .filter(each -> each.endOffset() <= manifest.orderedStart())
+                                .forEach(each -> doubtful.remove(each.name() + SegmentFiles.LOG)));
+            }
+        }
+        return last.thenApply(read -> doubtful);
+    }
+
+    private CompletableFuture<?> spareUnproven(Set<String> doubtful, List<RemoteSegment> listed) {
+        var proof = new OrphanProof(replica, manifest, listed, present.keySet());
         CompletableFuture<?> last = completedFuture(true);
         for (String name : doubtful) {
             last = last.thenCompose(before -> unlisted.describe(name, present, List.of())
@@ -169,9 +180,12 @@ public final class Sweep {
         List<Manifest.SetAside> all = new ArrayList<>(manifest.setAside());
         CompletableFuture<?> last = completedFuture(true);
         for (SegmentChain history : SegmentChain.join(onlyCopies, List.of())) {
+            // A stray starts with its first epoch.
+            long start = Math.max(history.baseOffset(), manifest.orderedStart());
+            List<EpochStart> epochs = manifest.withOffsets(start, history.endOffset(), history.epochs())
+                    .epochs();
             last = last.thenCompose(before -> unlisted.complete(history, present.keySet()))
-                    .thenCompose(copies -> objects.putPage(
-                            ObjectNames.page(manifest, replica.ports().random()), copies))
+                    .thenCompose(this::putPage)
                     .thenAccept(page -> {
                         LOG.warn(
                                 "{}: only an unlisted upload has these records from offset {} to {}."
@@ -180,12 +194,21 @@ public final class Sweep {
                                 page.baseOffset(),
                                 page.endOffset() - 1,
                                 objects.key(page.name()));
-                        all.add(new Manifest.SetAside(replica.ports().clock().wallMs(), history.epochs(), page));
+                        all.add(new Manifest.SetAside(replica.ports().clock().wallMs(), epochs, page));
                     });
         }
         List<RemoteSegment> originals =
                 onlyCopies.stream().flatMap(each -> each.segments().stream()).toList();
         return last.thenCompose(stored -> replica.manifests().write(manifest.withSetAside(all)))
                 .thenCompose(written -> after(replica, List.of(), originals));
+    }
+
+    /** Deletes the copies if it fails, as each attempt makes new ones. */
+    private CompletableFuture<ManifestPage> putPage(List<RemoteSegment> copies) {
+        List<String> keys =
+                copies.stream().flatMap(each -> objects.keysOf(each).stream()).toList();
+        return objects.putPage(ObjectNames.page(manifest, replica.ports().random()), copies)
+                .exceptionallyCompose(error ->
+                        objects.bucket().call(store -> store.delete(keys)).thenCompose(deleted -> failedFuture(error)));
     }
 }

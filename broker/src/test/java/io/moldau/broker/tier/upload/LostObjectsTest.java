@@ -12,12 +12,15 @@ import io.moldau.broker.tier.bucket.BucketJson;
 import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.RemoteSegment;
 import io.moldau.protocol.record.ControlRecord;
+import io.moldau.sim.bucket.BucketFault;
 import io.moldau.sim.bucket.SimObjectStore;
 import io.moldau.sim.runtime.Timeline;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Objects vanish from the bucket, change, or come back from a backup. */
@@ -270,30 +273,66 @@ class LostObjectsTest {
                 .containsExactly(leader.local(2, 4));
     }
 
-    /** An upload lands after its manifest's successors, whose leader has other records there, or none. */
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, 5})
-    void anOrphanWithoutAnotherCopyIsSetAside(int otherRecords) {
+    private record LateUpload(String key, byte[] records) {}
+
+    /** The upload of offsets 2 to 7 has yet to land, and the other broker leads with the records below an offset. */
+    private LateUpload lateUpload(int sharedEnd) {
         leader.segments(2);
         byte[] old = bucket.bytes(MANIFEST);
-        leader.segments(2);
-        String late = leader.remoteSegments().get(1).name();
-        byte[] records = bucket.bytes(DIRECTORY + late + ".log");
+        leader.segments(6);
+        String name = leader.remoteSegments().get(1).name();
+        var late = new LateUpload(DIRECTORY + name + ".log", leader.local(2, 8));
         leader.follow(1);
         bucket.put(MANIFEST, old);
-        lose(late);
-        other.copy(leader, 2);
+        lose(name);
+        other.copy(leader, sharedEnd);
         other.lead(1);
+        return late;
+    }
+
+    /** Returns how many objects have its records after the next sweep. */
+    private long land(LateUpload late) {
+        bucket.put(late.key(), late.records());
+        timeline.advance(TieredBroker.RECHECK_MS + 5 * PASS_MS);
+        return bucket.keys(DIRECTORY).stream()
+                .filter(key -> Arrays.equals(bucket.bytes(key), late.records()))
+                .count();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "1, 0", "6, 0", "9, 0", "2, 3"})
+    void anOrphanWithoutAnotherCopyIsSetAside(int otherRecords, long start) {
+        LateUpload late = lateUpload(2);
         IntStream.range(0, otherRecords).forEach(each -> other.segments(1));
+        other.run(log -> log.advanceLogStartOffset(start));
+        timeline.advance(PASS_MS);
 
-        bucket.put(DIRECTORY + late + ".log", records);
-        timeline.advance(TieredBroker.RECHECK_MS + PASS_MS);
+        assertThat(land(late)).isOne();
 
-        assertThat(other.manifest().setAside())
-                .flatMap(each -> other.segmentsOf(each.page()))
-                .map(each -> other.object(each, ".log"))
-                .containsExactly(leader.local(2, 4));
+        assertThat(other.manifest().setAside()).map(Lineage::startOf).containsExactly(Math.max(2, start));
         other.assertNoOrphans();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, false", "3, false", "2, true", "3, true"})
+    void anOrphanGoesOnlyWhileItsCopyExists(int start, boolean isCopyLost) {
+        LateUpload late = lateUpload(8);
+        other.segments(1);
+        other.run(log -> log.advanceLogStartOffset(start));
+        offload(other);
+        if (isCopyLost) {
+            lose(".log");
+        }
+
+        assertThat(land(late)).isEqualTo(isCopyLost ? 1 : 0);
+    }
+
+    @Test
+    void failedAttemptsToSetAnOrphanAsideLeaveNoCopies() {
+        LateUpload late = lateUpload(2);
+        bucket.inject(BucketFault.FAILING, request -> request.key().contains("/page-"));
+
+        assertThat(land(late)).isOne();
     }
 
     @ParameterizedTest
