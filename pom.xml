@@ -150,6 +150,7 @@
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-admin</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-report</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-report</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-plugins</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-s3</artifactId><version>${project.version}</version></dependency>
       <dependency>
@@ -168,6 +169,7 @@
       </dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId><version>${aws.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-server</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-server</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-bin</artifactId><version>${project.version}</version></dependency>
 

@@ -22,5 +22,7 @@
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-protocol</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-report</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-server</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -3,6 +3,7 @@ package io.moldau.bench;
 import io.moldau.protocol.record.BatchRules;
 import io.moldau.protocol.record.BatchValidator;
 import io.moldau.protocol.record.RecordBatch;
+import io.moldau.protocol.record.TimestampType;
 import java.nio.ByteBuffer;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Scope;
@@ -11,7 +12,8 @@ import org.openjdk.jmh.annotations.State;
 /** What a producer and a leader do with the records of one batch. */
 @State(Scope.Thread)
 public class BatchBenchmark {
-    private final BatchRules rules = BatchRules.ofMaxBytes(FullBatch.BYTES);
+    private final BatchRules rules =
+            new BatchRules(FullBatch.BYTES, TimestampType.CREATE_TIME, Long.MAX_VALUE, Long.MAX_VALUE, false);
     private final BatchValidator validator = new BatchValidator();
     private final RecordBatch batch = new RecordBatch();
 

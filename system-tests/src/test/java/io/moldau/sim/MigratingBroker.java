@@ -83,7 +83,10 @@ final class MigratingBroker {
                 id,
                 "cluster",
                 LeaderPolicy.NO_AUTO_REBALANCE,
-                Map.of()));
+                Map.of(),
+                new Alarms(),
+                topic -> false,
+                false));
         BrokerLifecycle membership = new BrokerLifecycle(store, loop, process.newChance());
         if (kinds.length == 1) {
             membership.listenToMigrations(errors::add);

@@ -221,18 +221,8 @@ public final class BrokerHttp implements AutoCloseable {
         return open(config.http(), config.network().advertised(), config.settings());
     }
 
-    /**
-     * Opens a port that needs no settings of its broker: one without TLS and without a login.
-     *
-     * @param advertised the configured listeners; a listener without a host gets its name when the broker has started
-     * @return null without an address in the configuration
-     * @throws IOException when the address cannot be bound
-     */
-    public static @Nullable BrokerHttp open(HttpConfig config, List<Endpoint> advertised) throws IOException {
-        return open(config, advertised, BrokerConfig.of(Map.of()).settings());
-    }
-
-    private static @Nullable BrokerHttp open(HttpConfig config, List<Endpoint> advertised, Settings settings)
+    /** A listener of {@code advertised} without a host gets its name when the broker has started. */
+    static @Nullable BrokerHttp open(HttpConfig config, List<Endpoint> advertised, Settings settings)
             throws IOException {
         return config.address() == null ? null : new BrokerHttp(config.address(), config, advertised, settings);
     }

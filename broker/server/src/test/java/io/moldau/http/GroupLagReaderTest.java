@@ -16,7 +16,7 @@ class GroupLagReaderTest {
 
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final List<GroupLag> LAG =
-            List.of(new GroupLag(new GroupListing("readers", "Stable", "consumer", "classic", 1), List.of()));
+            List.of(new GroupLag(new GroupListing("readers", "Stable", "consumer", "classic", 1), List.of(), false));
 
     private Instant now = Instant.ofEpochSecond(1_000);
     private final InstantSource clock = () -> now;

@@ -3,6 +3,7 @@ package io.moldau.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
 import io.moldau.config.HostPort;
 import io.moldau.config.HttpConfig;
@@ -155,7 +156,8 @@ class HttpPortTest {
     void aDirectoryAsTheClientFileIsRefusedWithItsKey() {
         HttpConfig config = new HttpConfig(new HostPort("localhost", 0), List.of(), true, ".");
 
-        assertThatThrownBy(() -> BrokerHttp.open(config, List.of()))
+        assertThatThrownBy(() -> BrokerHttp.open(
+                        config, List.of(), BrokerConfig.of(Map.of()).settings()))
                 .hasMessageStartingWith("moldau.http.client.config: cannot read .: ");
     }
 
@@ -165,7 +167,8 @@ class HttpPortTest {
         List<Endpoint> advertised =
                 List.of(new Endpoint("PLAINTEXT", SecurityProtocol.PLAINTEXT, "Broker.example", 9092));
 
-        try (BrokerHttp http = Objects.requireNonNull(BrokerHttp.open(config, advertised))) {
+        try (BrokerHttp http = Objects.requireNonNull(
+                BrokerHttp.open(config, advertised, BrokerConfig.of(Map.of()).settings()))) {
             for (String host : List.of("broker.example:9644", "proxy.example")) {
                 assertThat(new Wire(http.address().port())
                                 .send("GET /api/v1 HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n"))

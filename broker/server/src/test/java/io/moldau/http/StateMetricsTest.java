@@ -43,7 +43,8 @@ class StateMetricsTest {
                 new GroupListing("read\"ers", "Stable", "consumer", "classic", 1),
                 List.of(
                         new PartitionLag(LED, 5L, 9L, 4L, 30L),
-                        new PartitionLag(new TopicPartition("gone", 0), 5L, null, null, null))));
+                        new PartitionLag(new TopicPartition("gone", 0), 5L, null, null, null)),
+                false));
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         MetricsWriter out = new MetricsWriter(bytes);
         StateMetrics.write(1, snapshot, lags, out);

@@ -97,7 +97,10 @@ public final class OneBroker implements BrokerChannel {
                 1,
                 "cluster",
                 LeaderPolicy.NO_AUTO_REBALANCE,
-                Map.of()));
+                Map.of(),
+                new Alarms(),
+                topic -> false,
+                false));
         forwarder = new Forwarder(
                 1,
                 LISTENER,

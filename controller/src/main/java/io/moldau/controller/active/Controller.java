@@ -303,14 +303,8 @@ public final class Controller {
      * by itself.
      *
      * @param targets the replicas that each partition will have, the preferred leader first; empty to cancel
+     * @param mayResize if false, a target that would change the replication factor is refused (KIP-860)
      */
-    public void reassign(
-            Map<TopicPartition, Optional<List<Integer>>> targets,
-            Consumer<Optional<Map<TopicPartition, Result<Boolean>>>> callback) {
-        reassign(targets, true, callback);
-    }
-
-    /** The same; unless {@code mayResize}, a target that would change the replication factor is refused (KIP-860). */
     public void reassign(
             Map<TopicPartition, Optional<List<Integer>>> targets,
             boolean mayResize,

@@ -37,15 +37,9 @@ public final class IsrChange {
     /**
      * Answers each request separately, in order. All of them are rejected when their sender is not registered with
      * this epoch: other leaders may have been elected in the meantime.
-     */
-    public static Decision<Result<List<IsrChangeResult>>> decide(
-            ClusterImage image, int brokerId, long brokerEpoch, List<IsrChangeRequest> requests) {
-        return decide(image, brokerId, brokerEpoch, requests, Set.of());
-    }
-
-    /**
-     * The same while the image lacks topics that the store has. Their leaders have to repeat their proposals: one that
-     * hears of an unknown topic proposes nothing more in its epoch.
+     *
+     * @param leftOut topics that the store has and the image lacks. Their leaders have to repeat their proposals: one
+     *     that hears of an unknown topic proposes nothing more in its epoch.
      */
     public static Decision<Result<List<IsrChangeResult>>> decide(
             ClusterImage image, int brokerId, long brokerEpoch, List<IsrChangeRequest> requests, Set<String> leftOut) {

@@ -29,18 +29,6 @@ public record IsrChangeRequest(
         brokerEpochs = Map.copyOf(brokerEpochs);
     }
 
-    /** A proposal for the topic with this id. */
-    public IsrChangeRequest(
-            Uuid topicId,
-            int partition,
-            int leaderEpoch,
-            int partitionEpoch,
-            List<Integer> isr,
-            Map<Integer, Long> brokerEpochs,
-            int recoveryState) {
-        this("", topicId, partition, leaderEpoch, partitionEpoch, isr, brokerEpochs, recoveryState);
-    }
-
     boolean isByName() {
         return !topicName.isEmpty();
     }

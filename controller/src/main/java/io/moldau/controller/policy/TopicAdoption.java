@@ -34,15 +34,11 @@ public final class TopicAdoption {
 
     private TopicAdoption() {}
 
-    /** Leaves out the topics that {@link StoredTopic#mayHaveLostId may have lost their id}. */
-    public static Decision<Boolean> decide(ClusterImage image, List<StoredTopic> found, RandomGenerator random) {
-        return decide(image, found, Map.of(), random);
-    }
-
     /**
      * The answer is whether a topic was added that has had leaders: its partitions may have none now.
      *
-     * @param ids for topics that may have lost their id; the others of that kind are left out
+     * @param ids for topics that {@link StoredTopic#mayHaveLostId may have lost their id}; the others of that kind are
+     *     left out
      */
     public static Decision<Boolean> decide(
             ClusterImage image, List<StoredTopic> found, Map<String, Uuid> ids, RandomGenerator random) {

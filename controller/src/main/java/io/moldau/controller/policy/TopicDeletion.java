@@ -117,15 +117,8 @@ public final class TopicDeletion {
      * without deleting its files.
      *
      * @param nodes every node of each topic, by the topic's name, children before their parents
-     */
-    public static Decision<Map<String, Boolean>> complete(ClusterImage image, Map<String, List<String>> nodes) {
-        return complete(image, nodes, Set.of());
-    }
-
-    /**
-     * The same, and stores the proof by which the bucket's objects are deleted.
-     *
-     * @param inBucket the topics that get a {@link RemoteDeletionNode}; its parent exists
+     * @param inBucket the topics that get a {@link RemoteDeletionNode}, the proof by which the bucket's objects are
+     *     deleted; its parent exists
      */
     public static Decision<Map<String, Boolean>> complete(
             ClusterImage image, Map<String, List<String>> nodes, Set<String> inBucket) {

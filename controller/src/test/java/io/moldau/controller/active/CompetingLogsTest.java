@@ -45,7 +45,7 @@ class CompetingLogsTest extends ControllerScene {
     private void loseTheIsr(Map<String, String> settings) {
         Uuid id = create(settings, 3, 1, 2);
         one.brokers.endOffsets.putAll(Map.of(1, 1_000L, 2, 2_000L));
-        IsrChangeRequest alone = new IsrChangeRequest(id, 0, 0, 0, List.of(3), Map.of(), 0);
+        IsrChangeRequest alone = new IsrChangeRequest("", id, 0, 0, 0, List.of(3), Map.of(), 0);
         one.controller.changeIsr(3, tree.czxid("/brokers/ids/3"), List.of(alone), answer -> {});
         scheduler.runReady();
         three.store.expire();
@@ -77,7 +77,7 @@ class CompetingLogsTest extends ControllerScene {
         Uuid id = create(Map.of(), 1, 2);
         one.brokers.topicIds.put(other, id);
         one.brokers.withOtherTopic.add(refusing);
-        one.controller.reassign(Map.of(KEY, Optional.of(List.of(1, 2, 3))), answer -> {});
+        one.controller.reassign(Map.of(KEY, Optional.of(List.of(1, 2, 3))), true, answer -> {});
         scheduler.runReady();
         assertThat(state()).contains("\"leader\":" + other, "\"isr\":[" + other + "]", "\"leader_epoch\":2");
     }
@@ -87,7 +87,7 @@ class CompetingLogsTest extends ControllerScene {
         create(Map.of(), 1, 2);
         one.brokers.topicIds.putAll(Map.of(1, new Uuid(7, 7), 2, new Uuid(7, 7)));
         one.brokers.withOtherTopic.addAll(List.of(1, 2));
-        one.controller.reassign(Map.of(KEY, Optional.of(List.of(1, 2, 3))), answer -> {});
+        one.controller.reassign(Map.of(KEY, Optional.of(List.of(1, 2, 3))), true, answer -> {});
         scheduler.runReady();
         assertThat(state()).contains("\"leader\":1", "\"isr\":[1,2]", "\"leader_epoch\":1");
     }

@@ -216,7 +216,7 @@ class ControllerLeadersTest extends ControllerScene {
         one.controller.changeIsr(
                 1,
                 tree.czxid("/brokers/ids/1"),
-                List.of(new IsrChangeRequest(id, 0, 1, 1, List.of(1, 2), Map.of(), 0)),
+                List.of(new IsrChangeRequest("", id, 0, 1, 1, List.of(1, 2), Map.of(), 0)),
                 answer -> {});
         scheduler.runReady();
         assertThat(elect(one, partition).value()).isEqualTo(2);

@@ -41,7 +41,7 @@ class ControllerReplicasTest extends ControllerScene {
                         .value())
                 .id();
         one.brokers.drain();
-        IsrChangeRequest proposal = new IsrChangeRequest(id, 0, 0, 0, List.of(2), Map.of(), 0);
+        IsrChangeRequest proposal = new IsrChangeRequest("", id, 0, 0, 0, List.of(2), Map.of(), 0);
         for (int attempt = 0; attempt < 2; attempt++) {
             List<Optional<Result<List<IsrChangeResult>>>> answers = new ArrayList<>();
             one.controller.changeIsr(2, tree.czxid("/brokers/ids/2"), List.of(proposal), answers::add);
@@ -70,7 +70,7 @@ class ControllerReplicasTest extends ControllerScene {
 
     private Result<Boolean> reassign(Node at, Optional<List<Integer>> target) {
         List<Optional<Map<TopicPartition, Result<Boolean>>>> answers = new ArrayList<>();
-        at.controller.reassign(Map.of(new TopicPartition("t", 0), target), answers::add);
+        at.controller.reassign(Map.of(new TopicPartition("t", 0), target), true, answers::add);
         scheduler.runReady();
         return Objects.requireNonNull(answers.get(0).orElseThrow().get(new TopicPartition("t", 0)));
     }
@@ -80,7 +80,7 @@ class ControllerReplicasTest extends ControllerScene {
         at.controller.changeIsr(
                 leader,
                 tree.czxid("/brokers/ids/" + leader),
-                List.of(new IsrChangeRequest(id, 0, leaderEpoch, partitionEpoch, List.of(isr), Map.of(), 0)),
+                List.of(new IsrChangeRequest("", id, 0, leaderEpoch, partitionEpoch, List.of(isr), Map.of(), 0)),
                 answers::add);
         scheduler.runReady();
         assertThat(Objects.requireNonNull(answers.get(0).orElseThrow().value())
@@ -143,7 +143,7 @@ class ControllerReplicasTest extends ControllerScene {
 
     private ErrorCode proposeTwo(Node at, Uuid id, long epochOfTwo) {
         List<Optional<Result<List<IsrChangeResult>>>> answers = new ArrayList<>();
-        IsrChangeRequest proposal = new IsrChangeRequest(id, 0, 0, 1, List.of(1, 2), Map.of(2, epochOfTwo), 0);
+        IsrChangeRequest proposal = new IsrChangeRequest("", id, 0, 0, 1, List.of(1, 2), Map.of(2, epochOfTwo), 0);
         at.controller.changeIsr(1, tree.czxid("/brokers/ids/1"), List.of(proposal), answers::add);
         scheduler.runReady();
         return Objects.requireNonNull(answers.get(0).orElseThrow().value())
@@ -184,7 +184,7 @@ class ControllerReplicasTest extends ControllerScene {
         one.brokers.silence(2);
         one.brokers.silence(3);
         List<Object> answers = new ArrayList<>();
-        one.controller.reassign(Map.of(new TopicPartition("t", 0), Optional.of(List.of(2, 3))), answers::add);
+        one.controller.reassign(Map.of(new TopicPartition("t", 0), Optional.of(List.of(2, 3))), true, answers::add);
         scheduler.runReady();
         assertThat(answers).isEmpty();
 
@@ -203,9 +203,9 @@ class ControllerReplicasTest extends ControllerScene {
         Uuid id = topicOn(one, 1, 2);
         inSync(one, id, 1, 0, 0, 1);
         one.brokers.silence(2);
-        var grown = new IsrChangeRequest(id, 0, 0, 1, List.of(1, 2), Map.of(), 0);
+        var grown = new IsrChangeRequest("", id, 0, 0, 1, List.of(1, 2), Map.of(), 0);
         one.controller.changeIsr(1, tree.czxid("/brokers/ids/1"), List.of(grown), answer -> {});
-        one.controller.reassign(Map.of(new TopicPartition("t", 0), Optional.of(List.of(2))), answer -> {});
+        one.controller.reassign(Map.of(new TopicPartition("t", 0), Optional.of(List.of(2))), true, answer -> {});
         scheduler.runReady();
         assertThat(tree.text("/brokers/topics/t/partitions/0/state")).contains("\"isr\":[1,2]");
         assertThat(one.brokers.drain()).noneMatch(line -> line.contains("StopReplica"));
@@ -220,6 +220,7 @@ class ControllerReplicasTest extends ControllerScene {
         List<Result<Boolean>> first = new ArrayList<>();
         one.controller.reassign(
                 Map.of(new TopicPartition("t", 0), Optional.of(List.of(2))),
+                true,
                 answer -> first.addAll(answer.orElseThrow().values()));
         assertThat(reassign(one, Optional.of(List.of(2, 1))).value()).isTrue();
         two.store.expire();
@@ -447,6 +448,7 @@ class ControllerReplicasTest extends ControllerScene {
                         Optional.empty(),
                         new TopicPartition("t", 2),
                         Optional.of(List.of(3))),
+                true,
                 results -> {});
         scheduler.runReady();
         assertThat(tree.text(StorePaths.REASSIGNMENT)).isEqualTo("{\"version\":1,\"partitions\":[%s]}", wanted(3, 2));

@@ -71,7 +71,7 @@ class StoreLimitsTest extends ControllerScene {
         String before = tree.text("/brokers/topics/t");
         List<Result<Boolean>> results = new ArrayList<>();
         one.controller.reassign(
-                targets, answer -> results.addAll(answer.orElseThrow().values()));
+                targets, true, answer -> results.addAll(answer.orElseThrow().values()));
         scheduler.runReady();
         assertThat(results)
                 .hasSize(1_000)

@@ -53,7 +53,10 @@ class BrokerLifecycleTest extends StoreFixture {
                 1,
                 "cluster",
                 LeaderPolicy.NO_AUTO_REBALANCE,
-                Map.of()));
+                Map.of(),
+                new Alarms(),
+                topic -> false,
+                false));
         BrokerRegistrar registrar = new BrokerRegistrar(session, loop, 1, node("a"), PATIENCE_MS, new Alarms());
         lifecycle.join(registrar, controller, registrations::add);
         scheduler.runReady();

@@ -52,7 +52,7 @@ class TopicAdoptionTest {
                 new StoredTopic("t", new TopicNode(ID, ASSIGNMENTS), 0, Map.of(0, before), Optional.of(Set.of(0)));
 
         ClusterImage image = image(now);
-        Decision<Boolean> decision = TopicAdoption.decide(image, List.of(read), new Random(1));
+        Decision<Boolean> decision = TopicAdoption.decide(image, List.of(read), Map.of(), new Random(1));
         TopicImage topic = Objects.requireNonNull(
                 ClusterDelta.on(image, decision.changes()).apply(image).topic("t"));
 

@@ -18,6 +18,7 @@ import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class TopicDeletionTest {
@@ -66,10 +67,11 @@ class TopicDeletionTest {
         DeletionRequested marked = new DeletionRequested("t");
         ReplicasReported offline = new ReplicasReported(1, List.of(new TopicPartition("t", 0)), false);
         Map<String, List<String>> nodes = Map.of("t", List.of("/brokers/topics/t"));
-        Decision<Map<String, Boolean>> deleted = TopicDeletion.complete(imageWith(FIRST, marked), nodes);
+        Decision<Map<String, Boolean>> deleted = TopicDeletion.complete(imageWith(FIRST, marked), nodes, Set.of());
         assertThat(deleted.answer()).containsExactly(Map.entry("t", true));
         assertThat(deleted.ops()).hasSize(1);
-        Decision<Map<String, Boolean>> refused = TopicDeletion.complete(imageWith(FIRST, marked, offline), nodes);
+        Decision<Map<String, Boolean>> refused =
+                TopicDeletion.complete(imageWith(FIRST, marked, offline), nodes, Set.of());
         assertThat(refused.answer()).containsExactly(Map.entry("t", false));
         assertThat(refused.ops()).isEmpty();
     }

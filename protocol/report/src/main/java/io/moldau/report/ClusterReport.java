@@ -33,11 +33,6 @@ public record ClusterReport(
         SortedMap<String, Integer> features,
         boolean minimumsKnown) {
 
-    /** A report of a cluster without features. */
-    public ClusterReport(ClusterDescription cluster, PartitionHealth health, SortedMap<Integer, String> versions) {
-        this(cluster, health, versions, new TreeMap<>(), true);
-    }
-
     /** Asks for the current state. */
     public static ClusterReport of(Admin admin) {
         ClusterDescription cluster = Futures.await(admin.cluster());

@@ -26,11 +26,6 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions, boolea
     /** The maximum number of concurrent lookups. */
     private static final int MAX_CONCURRENT_LOOKUPS = 100;
 
-    /** The lag of a group whose offsets are known. */
-    public GroupLag(GroupListing group, List<PartitionLag> partitions) {
-        this(group, partitions, false);
-    }
-
     /** Asks for the lag of several groups, as of {@code now}; cheaper than one lookup per group. */
     public static PartialResult<List<GroupLag>> of(Admin admin, PartialResult<List<GroupListing>> groups, Instant now) {
         return of(admin, groups, Futures.await(admin.groups().committedBy(groups.found())), now);

@@ -31,11 +31,6 @@ public record TopicReport(
     static final int DEFAULT_MIN_IN_SYNC = 1;
     private static final int NO_LEADER = -1;
 
-    /** A topic that is not tiered. */
-    public TopicReport(TopicDescription topic, Map<String, @Nullable String> config) {
-        this(topic, config, Map.of());
-    }
-
     /**
      * Asks for the current state.
      *

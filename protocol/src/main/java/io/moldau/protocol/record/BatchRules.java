@@ -16,11 +16,6 @@ public record BatchRules(
         long timestampAfterMaxMs,
         boolean keysRequired) {
 
-    /** Kafka 3.9's defaults, with this limit on the size. */
-    public static BatchRules ofMaxBytes(int maxBatchBytes) {
-        return new BatchRules(maxBatchBytes, TimestampType.CREATE_TIME, Long.MAX_VALUE, Long.MAX_VALUE, false);
-    }
-
     /** Whether a record may carry this timestamp now. A record may also have none. */
     boolean allowsTimestamp(long timestamp, long nowMs) {
         if (timestampType == TimestampType.LOG_APPEND_TIME || timestamp == RecordBatch.NO_TIMESTAMP) {

@@ -18,19 +18,6 @@ public record LogDirUsage(
         @Nullable Long growthBytesPerSecond,
         long futureReplicas) {
 
-    /** A log directory to which no replica is moving. */
-    public LogDirUsage(
-            int broker,
-            String logDir,
-            boolean isOnline,
-            long replicas,
-            long logBytes,
-            long diskBytes,
-            long freeBytes,
-            @Nullable Long growthBytesPerSecond) {
-        this(broker, logDir, isOnline, replicas, logBytes, diskBytes, freeBytes, growthBytesPerSecond, 0);
-    }
-
     public static final View<LogDirUsage> VIEW = View.<LogDirUsage>named("log_dirs", "A log directory and its disk")
             .integer("broker", "The broker that has it", LogDirUsage::broker)
             .text("log_dir", "Its path, as in log.dirs", LogDirUsage::logDir)

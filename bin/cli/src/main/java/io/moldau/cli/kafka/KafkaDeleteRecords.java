@@ -30,25 +30,27 @@ public final class KafkaDeleteRecords extends KafkaCommand {
 
     @Override
     int run(Admin admin, Console console) {
-        int[] failed = new int[1];
+        int failed = 0;
         Map<TopicPartition, Long> offsets = PartitionFile.read(file, "offset", console);
         console.out().println("Executing records delete operation");
         TopicPartition first = offsets.keySet().iterator().next();
-        offsets.forEach((partition, offset) -> {
+        for (Map.Entry<TopicPartition, Long> offset : offsets.entrySet()) {
+            TopicPartition partition = offset.getKey();
             String result;
             try {
-                result = "low_watermark: " + Futures.await(admin.logs().deleteRecords(partition, offset));
+                result = "low_watermark: " + Futures.await(admin.logs().deleteRecords(partition, offset.getValue()));
             } catch (ApiException e) {
                 result = "error: " + ErrorNames.describe(e);
-                failed[0]++;
+                failed++;
             }
+            // The heading waits for the first answer: nothing is "completed" if the cluster cannot be reached.
             if (partition.equals(first)) {
                 console.out().println("Records delete operation completed:");
             }
             console.out().println("partition: " + partition + "\t" + result);
-        });
-        if (failed[0] > 0) {
-            throw new Failure("no records were deleted in " + failed[0] + " partitions");
+        }
+        if (failed > 0) {
+            throw new Failure("no records were deleted in " + failed + " partitions");
         }
         return 0;
     }

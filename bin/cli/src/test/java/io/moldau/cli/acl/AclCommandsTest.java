@@ -3,12 +3,12 @@ package io.moldau.cli.acl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.admin.ConfigResource;
-import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.kafka.KafkaAcls;
 import io.moldau.cli.topic.TopicDescribe;
+import io.moldau.report.FakeAdmin;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.admin.TopicDescription;
 import io.moldau.admin.TopicDescription.PartitionDescription;
-import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.report.FakeAdmin;
 import io.moldau.report.PartitionHealth;
 import java.util.List;
 import java.util.Map;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.admin.ClusterDescription.BrokerDescription;
 import io.moldau.admin.MetadataAdmin.MigrationStep;
-import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
-import io.moldau.cli.FakeMetadataStore;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.report.FakeAdmin;
+import io.moldau.report.FakeMetadataStore;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 

@@ -2,11 +2,11 @@ package io.moldau.cli.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
 import io.moldau.cli.kafka.KafkaCluster;
 import io.moldau.cli.kafka.KafkaLeaderElection;
 import io.moldau.cli.kafka.KafkaReplicaVerification;
+import io.moldau.report.FakeAdmin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,11 +3,11 @@ package io.moldau.cli.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.admin.ConfigResource;
-import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.kafka.KafkaConfigs;
+import io.moldau.report.FakeAdmin;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;

@@ -2,10 +2,10 @@ package io.moldau.cli.feature;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
 import io.moldau.cli.cluster.ClusterStatus;
 import io.moldau.cli.kafka.KafkaFeatures;
+import io.moldau.report.FakeAdmin;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.admin.GroupDescription.Epochs;
 import io.moldau.admin.GroupDescription.MemberDescription;
-import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
@@ -13,6 +12,7 @@ import io.moldau.cli.kafka.KafkaGroups;
 import io.moldau.protocol.api.MemberStatus;
 import io.moldau.protocol.api.MemberStatus.Progress;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.report.FakeAdmin;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;

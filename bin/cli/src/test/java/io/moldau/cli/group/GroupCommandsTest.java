@@ -3,12 +3,12 @@ package io.moldau.cli.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.admin.GroupDescription.MemberDescription;
-import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.kafka.KafkaConsumerGroups;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.report.FakeAdmin;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.moldau.cli.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
+import io.moldau.report.FakeAdmin;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,10 +2,10 @@ package io.moldau.cli.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
 import io.moldau.protocol.message.DescribeAuditResponse;
 import io.moldau.protocol.message.DescribeAuditResponse.AuditFinding;
+import io.moldau.report.FakeAdmin;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

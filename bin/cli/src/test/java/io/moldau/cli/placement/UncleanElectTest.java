@@ -7,10 +7,10 @@ import io.moldau.admin.ElectionPlan.Candidate;
 import io.moldau.admin.ElectionPlan.Status;
 import io.moldau.admin.TopicDescription;
 import io.moldau.admin.TopicDescription.PartitionDescription;
-import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.report.FakeAdmin;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,9 +2,9 @@ package io.moldau.cli.quota;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
 import io.moldau.cli.kafka.KafkaConfigs;
+import io.moldau.report.FakeAdmin;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 

@@ -3,10 +3,11 @@ package io.moldau.cli.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
 import io.moldau.cli.kafka.KafkaConsoleShareConsumer;
 import io.moldau.consumer.AcknowledgeType;
+import io.moldau.report.FakeAdmin;
+import io.moldau.report.records.FakeTopic;
 import io.moldau.report.records.Header;
 import io.moldau.report.records.RecordReader.Incoming;
 import java.util.ArrayList;

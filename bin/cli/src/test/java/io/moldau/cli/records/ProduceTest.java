@@ -2,8 +2,9 @@ package io.moldau.cli.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
+import io.moldau.report.FakeAdmin;
+import io.moldau.report.records.FakeTopic;
 import io.moldau.report.records.RecordReader.Incoming;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;

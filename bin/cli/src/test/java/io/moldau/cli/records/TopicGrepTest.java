@@ -3,13 +3,13 @@ package io.moldau.cli.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.maintenance.scan.Scans;
-import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ScanRequest.ScanPartition;
 import io.moldau.protocol.message.ScanResponse;
 import io.moldau.protocol.message.ScanResponse.ScanResult;
+import io.moldau.report.FakeAdmin;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

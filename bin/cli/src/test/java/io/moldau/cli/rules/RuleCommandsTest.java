@@ -2,12 +2,12 @@ package io.moldau.cli.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
 import io.moldau.protocol.message.AlterRulesRequest;
 import io.moldau.protocol.message.DescribeRulesResponse;
 import io.moldau.protocol.message.DescribeRulesResponse.DerivedRelation;
 import io.moldau.protocol.message.DescribeRulesResponse.RuleFile;
+import io.moldau.report.FakeAdmin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.moldau.cli.top;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.report.FakeAdmin;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.admin.SegmentDescription;
 import io.moldau.admin.SegmentDescription.Local;
-import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.report.FakeAdmin;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,8 @@ package io.moldau.cli.user;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.admin.UserAdmin.Password;
-import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
+import io.moldau.report.FakeAdmin;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class BatchValidatorTest {
     private static final long NOW = 1_700_000_000_000L;
-    private static final BatchRules RULES = BatchRules.ofMaxBytes(1_048_588);
+    private static final BatchRules RULES = ofMaxBytes(1_048_588);
 
     private final BatchValidator validator = new BatchValidator();
 
@@ -115,8 +115,8 @@ class BatchValidatorTest {
         ByteBuffer two = ByteBuffer.allocate(2 * one.limit());
         two.put(one.duplicate()).put(one.duplicate()).flip();
         assertThat(check(two, RULES)).isEqualTo(BatchDefect.MORE_THAN_ONE_BATCH);
-        assertThat(check(one, BatchRules.ofMaxBytes(one.limit() - 1))).isEqualTo(BatchDefect.TOO_LARGE);
-        assertThat(check(one, BatchRules.ofMaxBytes(one.limit()))).isNull();
+        assertThat(check(one, ofMaxBytes(one.limit() - 1))).isEqualTo(BatchDefect.TOO_LARGE);
+        assertThat(check(one, ofMaxBytes(one.limit()))).isNull();
     }
 
     @Test
@@ -356,5 +356,10 @@ class BatchValidatorTest {
 
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Kafka 3.9's defaults, with this limit on the size. */
+    private static BatchRules ofMaxBytes(int bytes) {
+        return new BatchRules(bytes, TimestampType.CREATE_TIME, Long.MAX_VALUE, Long.MAX_VALUE, false);
     }
 }

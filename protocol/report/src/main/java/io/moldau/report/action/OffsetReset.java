@@ -26,10 +26,6 @@ import java.util.TreeSet;
  * @param isShare whether it is, or is to be, a share group
  */
 public record OffsetReset(String group, boolean isNewGroup, List<NewOffset> offsets, boolean isShare) {
-    /** The reset of a group that is no share group. */
-    public OffsetReset(String group, boolean isNewGroup, List<NewOffset> offsets) {
-        this(group, isNewGroup, offsets, false);
-    }
 
     /**
      * The new offset of one partition.

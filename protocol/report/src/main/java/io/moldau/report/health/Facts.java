@@ -87,12 +87,7 @@ public record Facts(
      * @param grows whether a record was written to one of them in the last minutes
      * @param isShare whether it is a share group, whose offsets do not expire
      */
-    public record IdleGroup(String name, List<PartitionLag> lags, boolean grows, boolean isShare) {
-        /** A group that is no share group. */
-        public IdleGroup(String name, List<PartitionLag> lags, boolean grows) {
-            this(name, lags, grows, false);
-        }
-    }
+    public record IdleGroup(String name, List<PartitionLag> lags, boolean grows, boolean isShare) {}
 
     /**
      * An out-of-sync follower, sampled twice.

@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Supplier;
 
 /**
  * The position in each partition from which to read: an end, an offset, a time, or a number of records before the end.
@@ -101,15 +100,6 @@ public sealed interface StartPosition {
      * @throws IllegalArgumentException when it is none of these
      */
     static StartPosition parse(String text, Instant now, ZoneId zone) {
-        return parseWith(text, () -> Instants.parse(text, now, zone));
-    }
-
-    /** Like {@link #parse(String, Instant, ZoneId)}, without times that are relative to now. */
-    static StartPosition parse(String text, ZoneId zone) {
-        return parseWith(text, () -> Instants.parse(text, zone));
-    }
-
-    private static StartPosition parseWith(String text, Supplier<Instant> time) {
         String word = text.strip().toLowerCase(Locale.ROOT);
         if (word.equals("beginning") || word.equals("earliest")) {
             return new Beginning();
@@ -137,7 +127,7 @@ public sealed interface StartPosition {
         }
         try {
             // In a request, negative timestamps stand for the ends of the log.
-            return new AtTime(Math.max(0, time.get().toEpochMilli()));
+            return new AtTime(Math.max(0, Instants.parse(text, now, zone).toEpochMilli()));
         } catch (DateTimeException e) {
             throw new IllegalArgumentException(
                     "'" + text + "' is not beginning, end, end-5, an offset, a time such as 2026-11-01T10:00, or how"

@@ -23,9 +23,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The {@link SecurityPort} of this machine. Stateless. */
-public enum SystemSecurity implements SecurityPort {
-    INSTANCE;
+/** The {@link SecurityPort} of this machine. Stateless; a subclass may provide threads of its own. */
+public class SystemSecurity implements SecurityPort {
+
+    public static final SystemSecurity INSTANCE = new SystemSecurity();
 
     /** A dynamic setting may name any file; all public certificate authorities together take 200 kB. */
     private static final long MAX_STORE_BYTES = 16 << 20;
@@ -33,7 +34,9 @@ public enum SystemSecurity implements SecurityPort {
     private static final int WAITING_THREADS = 4;
 
     /** A handshake behind this many others would hardly begin before its client gives up. */
-    private static final int MAX_QUEUED = 1_000;
+    protected static final int MAX_QUEUED = 1_000;
+
+    protected SystemSecurity() {}
 
     /**
      * Loads what the security protocol of a client needs. Blocks.

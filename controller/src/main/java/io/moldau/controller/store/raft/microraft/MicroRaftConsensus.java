@@ -43,7 +43,7 @@ public final class MicroRaftConsensus implements Consensus {
     private static final int MAX_UNCOMMITTED_ENTRIES = 256;
     /** Messages, proposals and hints are dropped while this many tasks wait for a slow disk. */
     private static final int MAX_BACKLOG = 256;
-    /** Each broker has one read at a time, and repeats it. */
+    /** Bounds the reads that pile up while a query waits for a majority. */
     private static final int MAX_WAITING_READS = 10_000;
     /** Commands of this size in all cause a snapshot, however few they are: MicroRaft keeps its log in memory. */
     private static final long SNAPSHOT_BYTES = 16 * 1024 * 1024;
@@ -125,6 +125,7 @@ public final class MicroRaftConsensus implements Consensus {
 
     @Override
     public void read(Runnable current) {
+        // Dropping a read is safe: the port promises no answer, and a broker repeats its one read until it gets one.
         if (reads.size() < MAX_WAITING_READS) {
             reads.add(current);
         }

@@ -2,7 +2,6 @@ package io.moldau.report.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.cli.records.FakeTopic;
 import io.moldau.report.records.RecordPage.Limits;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

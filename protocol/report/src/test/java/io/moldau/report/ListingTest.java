@@ -3,8 +3,9 @@ package io.moldau.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.cli.FakeConsole;
-import io.moldau.cli.common.Console;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -79,10 +80,8 @@ class ListingTest {
     }
 
     private static String printed(Format format, Listing listing) {
-        FakeConsole console = new FakeConsole();
-        Console shown = console.console();
-        listing.print(format, shown.out());
-        shown.out().flush();
-        return console.out();
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        listing.print(format, new PrintStream(out, true, StandardCharsets.UTF_8));
+        return out.toString(StandardCharsets.UTF_8);
     }
 }

@@ -1,10 +1,9 @@
-package io.moldau.cli;
+package io.moldau.report;
 
 import io.moldau.admin.ElectionPlan;
 import io.moldau.admin.PartitionAdmin;
 import io.moldau.admin.TopicDescription;
 import io.moldau.admin.TopicDescription.PartitionDescription;
-import io.moldau.controller.policy.Reassignment;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;

@@ -8,20 +8,13 @@ import io.moldau.admin.PartialResult;
 import io.moldau.admin.QueryAdmin;
 import io.moldau.admin.TopicDescription;
 import io.moldau.broker.relations.Row;
-import io.moldau.cli.FakeAdmin;
-import io.moldau.cli.FakeConsole;
-import io.moldau.cli.records.FakeTopic;
-import io.moldau.cli.topic.TopicDescribe;
-import io.moldau.cli.topic.TopicList;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.ClusterReport;
+import io.moldau.report.FakeAdmin;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,33 +23,14 @@ import org.junit.jupiter.api.Test;
 
 class ApiTest {
 
-    private final FakeAdmin admin = new FakeAdmin().topic("orders", 2).topic("__internal", 1);
-    private final InstantSource clock = () -> Instant.ofEpochMilli(50_000);
-    private final Api api = new Api(new Messages(visitor -> new FakeTopic(2), clock), new Searches(clock), clock);
-    private final Visitor visitor = new FakeVisitor(admin);
-
-    private String get(String target) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try {
-            api.get(Query.parse("/api/v1" + target).from(visitor)).body().writeTo(out);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return out.toString(StandardCharsets.UTF_8);
-    }
-
-    @Test
-    void returnsWhatTheCommandLinePrintsAsJson() {
-        FakeConsole console = new FakeConsole();
-        console.run(c -> new TopicDescribe(c, bootstrap -> admin), "orders", "--format", "json");
-
-        assertThat(get("/topics/orders")).isEqualTo(console.out()).contains("\"topic\":\"orders\"");
-    }
+    private final ApiScene api = new ApiScene();
+    private final FakeAdmin admin = api.admin;
 
     @Test
     void listsTopicsWithAndWithoutInternalOnes() {
-        assertThat(get("/topics")).isEqualTo("[{\"topic\":\"orders\",\"partitions\":2,\"replication_factor\":1}]\n");
-        assertThat(get("/topics?internal=true")).contains("__internal");
+        assertThat(api.get("/topics"))
+                .isEqualTo("[{\"topic\":\"orders\",\"partitions\":2,\"replication_factor\":1}]\n");
+        assertThat(api.get("/topics?internal=true")).contains("__internal");
     }
 
     @Test
@@ -67,34 +41,11 @@ class ApiTest {
                 .offsets("billing")
                 .putAll(Map.of(new TopicPartition("orders", 0), 1L, new TopicPartition("orders", 1), 5L));
 
-        assertThat(get("/lag"))
+        assertThat(api.get("/lag"))
                 .isEqualTo(
                         "[{\"group\":\"billing\",\"state\":\"Empty\",\"partitions\":2,\"lag\":3,\"lag_seconds\":30,\"type\":\"classic\"}]\n");
-        assertThat(get("/groups/billing")).contains("\"committed\":1,\"end\":3,\"lag\":2,\"lag_seconds\":30");
-        assertThat(get("/offsets")).contains("{\"topic\":\"orders\",\"partition\":1,\"start\":5,\"end\":6}");
-    }
-
-    @Test
-    void theDetailsOfTopicsAreThoseOfTheCommand() {
-        admin.override("orders", "retention.ms", "7200000");
-        admin.override("orders", "retention.bytes", "-1");
-        admin.override("orders", "cleanup.policy", "delete");
-        TopicPartition first = new TopicPartition("orders", 0);
-        for (int broker = 1; broker <= 2; broker++) {
-            var log = new LogDirDescription.ReplicaLog(1024L * broker, 0, false);
-            admin.logs.directories.add(new LogDirDescription(broker, "/d", true, -1, -1, Map.of(first, log)));
-        }
-        admin.groups.group("idle").group("billing").offsets("billing").put(first, 0L);
-        FakeConsole json = new FakeConsole();
-        json.run(c -> new TopicList(c, bootstrap -> admin), "--details", "--format", "json");
-        FakeConsole text = new FakeConsole();
-        text.run(c -> new TopicList(c, bootstrap -> admin), "--details");
-
-        assertThat(get("/topics?details=true"))
-                .isEqualTo(json.out())
-                .contains("\"bytes\":2048,\"disk_bytes\":3072,\"cleanup_policy\":\"delete\",\"retention_ms\":7200000,"
-                        + "\"retention_bytes\":-1,\"groups\":[\"billing\"]");
-        assertThat(text.out()).containsPattern("orders +2 +1 +2 KiB +3 KiB +delete +2 h +unlimited +billing");
+        assertThat(api.get("/groups/billing")).contains("\"committed\":1,\"end\":3,\"lag\":2,\"lag_seconds\":30");
+        assertThat(api.get("/offsets")).contains("{\"topic\":\"orders\",\"partition\":1,\"start\":5,\"end\":6}");
     }
 
     @Test
@@ -112,7 +63,7 @@ class ApiTest {
         admin.logs.directories.add(
                 new LogDirDescription(1, "/d", true, -1, -1, Map.of(new TopicPartition("orders", 0), log)));
 
-        assertThat(get("/topics?details=true")).contains("\"bytes\":null,\"disk_bytes\":null");
+        assertThat(api.get("/topics?details=true")).contains("\"bytes\":null,\"disk_bytes\":null");
     }
 
     @Test
@@ -124,7 +75,7 @@ class ApiTest {
                 .putAll(Map.of(new TopicPartition("orders", 0), 1L, new TopicPartition("other", 0), 0L));
         admin.groups.offsets("elsewhere").put(new TopicPartition("other", 0), 0L);
 
-        assertThat(get("/topics/orders/groups"))
+        assertThat(api.get("/topics/orders/groups"))
                 .contains("\"billing\",\"state\":\"Empty\",\"partitions\":1,\"lag\":1,")
                 .doesNotContain("elsewhere");
     }
@@ -134,7 +85,7 @@ class ApiTest {
         admin.override("orders", "min.insync.replicas", "1");
         admin.override("orders", "retention.ms", "1000");
 
-        assertThat(get("/topics/orders/config"))
+        assertThat(api.get("/topics/orders/config"))
                 .contains(
                         "\"1\",\"source\":\"topic\",\"is_default\":true",
                         "\"1000\",\"source\":\"topic\",\"is_default\":false");
@@ -145,7 +96,7 @@ class ApiTest {
     void aGroupMayHaveANameThatIsNoPath() {
         admin.groups.group("..");
 
-        assertThat(get("/groups?group=..")).startsWith("{\"group\":\"..\"");
+        assertThat(api.get("/groups?group=..")).startsWith("{\"group\":\"..\"");
     }
 
     @Test
@@ -157,7 +108,7 @@ class ApiTest {
         Api.sql(admin, Query.parse("/api/v1/query?sql=select+1+n")).body().writeTo(out);
         assertThat(out.toString(StandardCharsets.UTF_8))
                 .isEqualTo("{\"columns\":[\"n\"],\"rows\":[[1]],\"complete\":false,\"warnings\":[\"down\"]}\n");
-        assertThat(get("/schema")).contains("{\"column\":\"topic\",\"type\":\"text\",\"meaning\":\"Its name\"}");
+        assertThat(api.get("/schema")).contains("{\"column\":\"topic\",\"type\":\"text\",\"meaning\":\"Its name\"}");
     }
 
     @Test
@@ -170,7 +121,7 @@ class ApiTest {
                 -1,
                 Map.of(new TopicPartition("orders", 0), new LogDirDescription.ReplicaLog(7, 0, false))));
 
-        assertThat(get("/log-dirs"))
+        assertThat(api.get("/log-dirs"))
                 .isEqualTo("[{\"broker\":1,\"path\":\"/d\",\"online\":true,\"replicas\":1,\"log_bytes\":7,"
                         + "\"disk_bytes\":null,\"disk_free_bytes\":null,\"future_replicas\":0}]\n");
     }
@@ -180,9 +131,8 @@ class ApiTest {
         admin.groups.group("billing").missing.put(2, "broker 2 does not answer: no response in time");
 
         for (String target : new String[] {"/groups", "/lag"}) {
-            assertThat(get(target)).startsWith("[{\"group\":\"billing\"");
-            assertThat(api.get(Query.parse("/api/v1" + target).from(visitor)).missing())
-                    .containsExactly(2);
+            assertThat(api.get(target)).startsWith("[{\"group\":\"billing\"");
+            assertThat(api.reply(target).missing()).containsExactly(2);
         }
     }
 
@@ -201,7 +151,7 @@ class ApiTest {
             admin.groups.group("g" + i).offsets("g" + i).put(new TopicPartition("orders", 0), 0L);
         }
 
-        assertThat(get("/lag")).contains("\"g0\"", "\"g249\"");
+        assertThat(api.get("/lag")).contains("\"g0\"", "\"g249\"");
 
         assertThat(admin.logs.endLookups).isOne();
     }
@@ -211,14 +161,14 @@ class ApiTest {
         for (String target : new String[] {
             "/x", "/topics/orders/x", "/topics/orders/messages/x", "/x/y", "/brokers/x", "/topics/orders/search"
         }) {
-            assertThatThrownBy(() -> get(target)).as(target).isInstanceOf(HttpException.class);
+            assertThatThrownBy(() -> api.get(target)).as(target).isInstanceOf(HttpException.class);
         }
-        assertThatThrownBy(() -> get("/brokers/9/config")).hasMessageContaining("no live broker 9");
-        assertThatThrownBy(() -> get("/topics/order")).hasMessageContaining("did you mean orders?");
-        assertThatThrownBy(() -> get("/topics/orders/messages?partition=2")).hasMessageContaining("0 to 1");
-        assertThatThrownBy(() -> get("/topics/orders/messages?partition=x")).hasMessageContaining("partition=x");
-        assertThatThrownBy(() -> get("/topics/orders/messages?limit=0")).hasMessageContaining("limit=0");
-        assertThatThrownBy(() -> get("/topics/orders/messages?from=noon")).hasMessageContaining("'noon'");
+        assertThatThrownBy(() -> api.get("/brokers/9/config")).hasMessageContaining("no live broker 9");
+        assertThatThrownBy(() -> api.get("/topics/order")).hasMessageContaining("did you mean orders?");
+        assertThatThrownBy(() -> api.get("/topics/orders/messages?partition=2")).hasMessageContaining("0 to 1");
+        assertThatThrownBy(() -> api.get("/topics/orders/messages?partition=x")).hasMessageContaining("partition=x");
+        assertThatThrownBy(() -> api.get("/topics/orders/messages?limit=0")).hasMessageContaining("limit=0");
+        assertThatThrownBy(() -> api.get("/topics/orders/messages?from=noon")).hasMessageContaining("'noon'");
         assertThat(Messages.refuse(Query.parse("/")).status()).isEqualTo(HttpResponseStatus.FORBIDDEN);
     }
 }

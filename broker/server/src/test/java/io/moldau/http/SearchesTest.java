@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.admin.ClusterDescription.BrokerDescription;
 import io.moldau.broker.maintenance.scan.Scans;
-import io.moldau.cli.FakeAdmin;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ScanRequest;
 import io.moldau.protocol.message.ScanResponse;
 import io.moldau.protocol.message.ScanResponse.ScanResult;
 import io.moldau.protocol.record.ScanOption;
+import io.moldau.report.FakeAdmin;
 import io.moldau.report.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

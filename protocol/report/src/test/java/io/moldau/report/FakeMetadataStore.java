@@ -1,4 +1,4 @@
-package io.moldau.cli;
+package io.moldau.report;
 
 import io.moldau.admin.MetadataAdmin;
 import io.moldau.admin.MetadataAdmin.MigrationStep;

@@ -1,4 +1,4 @@
-package io.moldau.cli;
+package io.moldau.report;
 
 import io.moldau.admin.GroupAdmin;
 import io.moldau.admin.GroupDescription;

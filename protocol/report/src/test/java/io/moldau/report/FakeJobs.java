@@ -1,8 +1,7 @@
-package io.moldau.cli;
+package io.moldau.report;
 
 import io.moldau.admin.JobAdmin;
 import io.moldau.admin.PartialResult;
-import io.moldau.broker.maintenance.scan.Scans;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ScanRequest;
@@ -18,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Jobs from rows that the test provides, and scans that return prepared responses. */
 public final class FakeJobs implements JobAdmin {
+
+    private static final long NEW_SCAN = 0;
     public final Map<String, List<Map<String, @Nullable Object>>> relations = new HashMap<>();
     public final List<String> cancelled = new ArrayList<>();
     public final Queue<ScanResponse> responses = new ArrayDeque<>();
@@ -45,7 +46,7 @@ public final class FakeJobs implements JobAdmin {
             return CompletableFuture.failedFuture(new ApiException(ErrorCode.NETWORK_EXCEPTION));
         }
         requests.add(request);
-        boolean isPoll = request.scanId() != Scans.NEW_SCAN && !request.stop();
+        boolean isPoll = request.scanId() != NEW_SCAN && !request.stop();
         return CompletableFuture.completedFuture(
                 isPoll ? responses.remove() : ScanResponse.builder().scanId(1).build());
     }

@@ -1,8 +1,6 @@
-package io.moldau.cli.records;
+package io.moldau.report.records;
 
-import io.moldau.report.records.RecordReader;
 import io.moldau.report.records.RecordReader.Incoming;
-import io.moldau.report.records.RecordWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,17 +16,16 @@ public final class FakeTopic implements RecordWriter, RecordReader {
 
     private static final int POLLED_AT_MOST = 2;
 
-    final Map<Integer, List<Incoming>> partitions = new TreeMap<>();
-    final Map<Integer, Long> positions = new TreeMap<>();
+    public final Map<Integer, List<Incoming>> partitions = new TreeMap<>();
+    public final Map<Integer, Long> positions = new TreeMap<>();
     /** The first offsets of partitions whose first records were deleted. */
     public final Map<Integer, Long> beginnings = new TreeMap<>();
 
-    Map<String, String> properties = Map.of();
+    public Map<String, String> properties = Map.of();
 
-    @Nullable
-    RuntimeException refusal;
+    public @Nullable RuntimeException refusal;
 
-    boolean closed;
+    public boolean closed;
 
     public FakeTopic(int count) {
         for (int i = 0; i < count; i++) {

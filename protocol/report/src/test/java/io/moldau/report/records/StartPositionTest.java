@@ -20,6 +20,7 @@ class StartPositionTest {
         assertThat(parse("end")).isEqualTo(new End());
         assertThat(parse("end-5")).isEqualTo(new Tail(5));
         assertThat(parse("42")).isEqualTo(new AtOffset(42));
+        assertThat(parse("now")).isEqualTo(new AtTime(7_000));
         assertThat(parse("2026-11-01")).isEqualTo(at("2026-10-31T22:00:00Z"));
         assertThat(parse("2026-11-01T10:00")).isEqualTo(at("2026-11-01T08:00:00Z"));
         assertThat(parse("2026-11-01T10:00:00Z")).isEqualTo(at("2026-11-01T10:00:00Z"));
@@ -33,7 +34,7 @@ class StartPositionTest {
 
     @Test
     void refusesAnythingElse() {
-        for (String bad : new String[] {"", "-1", "end-", "now", "2026-13-01", "2026-11-01T", "9999999999999999999"}) {
+        for (String bad : new String[] {"", "-1", "end-", "soon", "2026-13-01", "2026-11-01T", "9999999999999999999"}) {
             assertThatThrownBy(() -> parse(bad)).as(bad).isInstanceOf(IllegalArgumentException.class);
         }
     }
@@ -43,6 +44,6 @@ class StartPositionTest {
     }
 
     private static StartPosition parse(String text) {
-        return StartPosition.parse(text, ZoneOffset.ofHours(2));
+        return StartPosition.parse(text, Instant.ofEpochMilli(7_000), ZoneOffset.ofHours(2));
     }
 }

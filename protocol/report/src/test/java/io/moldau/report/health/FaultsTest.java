@@ -12,11 +12,11 @@ import io.moldau.admin.Probe;
 import io.moldau.admin.Probe.Answered;
 import io.moldau.admin.Probe.Failed;
 import io.moldau.admin.Probe.Reason;
-import io.moldau.cli.FakeMetadataStore;
 import io.moldau.config.ConfigSource;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Alarm;
+import io.moldau.report.FakeMetadataStore;
 import io.moldau.report.Format;
 import io.moldau.report.Listing;
 import io.moldau.report.PartitionLag;
@@ -383,7 +383,7 @@ class FaultsTest {
     void aRemedyIsSafeToCopyWhateverAClientCallsItsGroup() {
         DescribedCluster cluster = new DescribedCluster();
         IdleGroup idle = idle(new TopicPartition("gone", 0), 7 * 86_400, true);
-        cluster.idleGroups.add(new IdleGroup("x; touch y #", idle.lags(), true));
+        cluster.idleGroups.add(new IdleGroup("x; touch y #", idle.lags(), true, false));
 
         assertThat(Check.examine(cluster.facts(), List.of(GroupCheck.values())))
                 .hasSize(GroupCheck.values().length)
@@ -405,7 +405,7 @@ class FaultsTest {
     }
 
     private static IdleGroup idle(TopicPartition partition, long lagSeconds, boolean grows) {
-        return new IdleGroup("billing", List.of(new PartitionLag(partition, 30L, 100L, 70L, lagSeconds)), grows);
+        return new IdleGroup("billing", List.of(new PartitionLag(partition, 30L, 100L, 70L, lagSeconds)), grows, false);
     }
 
     private static List<Fault> zooKeeper() {
