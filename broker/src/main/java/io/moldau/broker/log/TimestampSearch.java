@@ -57,7 +57,7 @@ final class TimestampSearch {
             do {
                 bytesLeft -= HEADER_COST_BYTES;
                 if (bytesLeft <= 0) {
-                    return batchAsOf(timestamp);
+                    return TimestampedOffset.startOf(cursor.batch(), timestamp, fromOffset);
                 }
                 if (cursor.batch().maxTimestamp() >= timestamp) {
                     TimestampedOffset found = search(segment, records -> firstOf(records, timestamp));
@@ -151,13 +151,7 @@ final class TimestampSearch {
                     : new TimestampedOffset(chosen.timestamp(), chosen.offset(), batch.partitionLeaderEpoch());
         } catch (InvalidBatchException e) {
             // The producer sent these bytes: they hold too much, or cannot be decompressed. The disk is fine.
-            return batchAsOf(batch.maxTimestamp());
+            return TimestampedOffset.startOf(cursor.batch(), batch.maxTimestamp(), fromOffset);
         }
-    }
-
-    /** The start of the batch at the cursor: its records are unknown, but all records before it are older. */
-    private TimestampedOffset batchAsOf(long timestamp) {
-        RecordBatch batch = cursor.batch();
-        return new TimestampedOffset(timestamp, Math.max(fromOffset, batch.baseOffset()), batch.partitionLeaderEpoch());
     }
 }

@@ -1,5 +1,7 @@
 package io.moldau.broker.tier.read;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.moldau.broker.log.TimestampedOffset;
 import io.moldau.broker.log.index.TimeIndex;
 import io.moldau.broker.log.segment.SegmentFiles;
@@ -10,8 +12,8 @@ import io.moldau.protocol.record.BatchFilter;
 import io.moldau.protocol.record.InvalidBatchException;
 import io.moldau.protocol.record.RecordBatch;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -29,6 +31,14 @@ final class TimeSearch {
     interface Loader {
         CompletableFuture<ChunkCache.Entry> load(Manifest manifest, RemoteSegment segment, long offset);
     }
+
+    /** Reads a chunk, on another thread. */
+    private interface Question<T> {
+        T ask(CachedChunk chunk) throws IOException;
+    }
+
+    /** @param nextOffset where the next chunk begins */
+    private record Answer<T>(T value, long nextOffset) {}
 
     private final RemoteSegmentFinder catalog;
     private final ChunkCache chunks;
@@ -55,29 +65,27 @@ final class TimeSearch {
 
     /** The first record whose timestamp is at least this one. */
     CompletableFuture<@Nullable TimestampedOffset> first(long timestamp) {
-        return first(timestamp, fromOffset);
+        return searchSegments(timestamp, fromOffset);
     }
 
-    private CompletableFuture<@Nullable TimestampedOffset> first(long timestamp, long offset) {
+    /** Finds the next segment that claims such a record, one page of the manifest at a time. */
+    private CompletableFuture<@Nullable TimestampedOffset> searchSegments(long timestamp, long offset) {
         if (offset >= upperOffset) {
-            return CompletableFuture.completedFuture(null);
+            return completedFuture(null);
         }
         return catalog.from(manifest, offset, timestamp).thenCompose(segments -> {
-            RemoteSegment segment = segments.stream()
-                    .filter(each -> each.maxTimestampMs() >= timestamp)
-                    .findFirst()
-                    .orElse(null);
-            if (segment == null) {
-                return first(
-                        timestamp,
-                        segments.isEmpty()
-                                ? upperOffset
-                                : segments.get(segments.size() - 1).endOffset());
-            } else if (segment.baseOffset() >= upperOffset) {
-                return CompletableFuture.completedFuture(null);
+            long next = upperOffset;
+            for (RemoteSegment segment : segments) {
+                if (segment.maxTimestampMs() < timestamp) {
+                    next = segment.endOffset();
+                } else if (segment.baseOffset() >= upperOffset) {
+                    return completedFuture(null);
+                } else {
+                    return startIn(segment, timestamp, Math.max(offset, segment.baseOffset()))
+                            .thenCompose(start -> searchChunks(segment, timestamp, start));
+                }
             }
-            return startIn(segment, timestamp, Math.max(offset, segment.baseOffset()))
-                    .thenCompose(start -> firstIn(segment, timestamp, start));
+            return searchSegments(timestamp, next);
         });
     }
 
@@ -91,45 +99,51 @@ final class TimeSearch {
             at -= TimeIndex.ENTRY_BYTES;
             long near = at < 0 ? offset : segment.baseOffset() + index.getInt(at + Long.BYTES);
             if (near <= offset || near >= segment.endOffset()) {
-                return CompletableFuture.completedFuture(offset);
+                return completedFuture(offset);
             }
             long claimed = index.getLong(at);
-            return loader.load(manifest, segment, near)
-                    .thenCompose(entry -> chunks.examine(entry, () -> claimAt(entry.chunk(), near)))
-                    .thenApply(found -> found == claimed ? near : offset);
+            return ask(segment, near, chunk -> claimAt(chunk, near))
+                    .thenApply(answer -> answer.value() == claimed ? near : offset);
         });
     }
 
-    private CompletableFuture<@Nullable TimestampedOffset> firstIn(RemoteSegment segment, long timestamp, long offset) {
+    /** Reads the rest of a segment, and goes on with later segments if the record is not there. */
+    private CompletableFuture<@Nullable TimestampedOffset> searchChunks(
+            RemoteSegment segment, long timestamp, long offset) {
         if (offset >= Math.min(segment.endOffset(), upperOffset)) {
-            return first(timestamp, offset);
+            return searchSegments(timestamp, offset);
         }
-        return loader.load(manifest, segment, offset)
-                .thenCompose(entry -> chunks.examine(entry, () -> firstIn(entry.chunk(), timestamp, offset))
-                        .thenCompose(found -> found.isEmpty()
-                                ? firstIn(segment, timestamp, entry.chunk().endOffset())
-                                : CompletableFuture.<@Nullable TimestampedOffset>completedFuture(
-                                        found.get(0).offset() < upperOffset ? found.get(0) : null)));
+        return ask(segment, offset, chunk -> firstInChunk(chunk, timestamp, offset))
+                .thenCompose(answer -> {
+                    TimestampedOffset found = answer.value().orElse(null);
+                    if (found == null) {
+                        return searchChunks(segment, timestamp, answer.nextOffset());
+                    }
+                    return completedFuture(found.offset() < upperOffset ? found : null);
+                });
     }
 
-    /** At most one record. Blocks. */
-    private static List<TimestampedOffset> firstIn(CachedChunk chunk, long timestamp, long offset) throws IOException {
-        List<TimestampedOffset> found = new ArrayList<>(1);
+    private <T> CompletableFuture<Answer<T>> ask(RemoteSegment segment, long offset, Question<T> question) {
+        return loader.load(manifest, segment, offset)
+                .thenCompose(entry -> chunks.examine(entry, () -> question.ask(entry.chunk()))
+                        .thenApply(value -> new Answer<>(value, entry.chunk().endOffset())));
+    }
+
+    /** Blocks. */
+    private static Optional<TimestampedOffset> firstInChunk(CachedChunk chunk, long timestamp, long offset)
+            throws IOException {
+        @Nullable TimestampedOffset[] found = {null};
         chunk.visit(offset, batch -> {
             if (batch.lastOffset() >= offset && batch.maxTimestamp() >= timestamp) {
-                TimestampedOffset record = firstIn(batch, timestamp, offset);
-                if (record != null) {
-                    found.add(record);
-                }
+                found[0] = firstInBatch(batch, timestamp, offset);
             }
-            return found.isEmpty();
+            return found[0] == null;
         });
-        return found;
+        return Optional.ofNullable(found[0]);
     }
 
-    private static @Nullable TimestampedOffset firstIn(RecordBatch batch, long timestamp, long offset) {
-        var whole = new TimestampedOffset(
-                batch.maxTimestamp(), Math.max(offset, batch.baseOffset()), batch.partitionLeaderEpoch());
+    private static @Nullable TimestampedOffset firstInBatch(RecordBatch batch, long timestamp, long offset) {
+        var whole = TimestampedOffset.startOf(batch, batch.maxTimestamp(), offset);
         try (var records = new BatchFilter(MAX_BATCH_BYTES)) {
             for (records.open(batch); records.next(); ) {
                 if (records.offset() >= offset && records.timestamp() >= timestamp) {
@@ -144,52 +158,51 @@ final class TimeSearch {
 
     /** The first record with the largest timestamp, if that is at least {@code least}. */
     CompletableFuture<@Nullable TimestampedOffset> newest(long least) {
-        return catalog.from(manifest, fromOffset, Long.MIN_VALUE).thenCompose(segments -> {
-            if (segments.isEmpty()) {
-                return CompletableFuture.completedFuture(null);
-            }
-            RemoteSegment first = segments.get(0);
-            long later = LongStream.concat(
-                            Stream.concat(segments.stream(), manifest.segments().stream())
-                                    .filter(segment -> segment.baseOffset() >= fromOffset)
-                                    .mapToLong(RemoteSegment::maxTimestampMs),
-                            manifest.pages().stream()
-                                    .filter(page -> page.baseOffset() >= fromOffset)
-                                    .mapToLong(ManifestPage::maxTimestampMs))
-                    .max()
-                    .orElse(RecordBatch.NO_TIMESTAMP);
-            // The largest timestamp of the first segment may be that of a deleted record.
-            boolean mayWin = first.baseOffset() < fromOffset && first.maxTimestampMs() >= Math.max(least, later + 1);
-            return (mayWin ? largestIn(first, fromOffset, later) : CompletableFuture.completedFuture(later))
-                    .thenCompose(largest -> largest < Math.max(0, least)
-                            ? CompletableFuture.<@Nullable TimestampedOffset>completedFuture(null)
-                            : first(largest));
-        });
+        return catalog.from(manifest, fromOffset, Long.MIN_VALUE)
+                .thenCompose(segments -> largestTimestamp(segments, least))
+                .thenCompose(largest -> largest < Math.max(0, least) ? completedFuture(null) : first(largest));
     }
 
-    private CompletableFuture<Long> largestIn(RemoteSegment segment, long offset, long known) {
-        if (offset >= segment.endOffset() || known >= segment.maxTimestampMs()) {
-            return CompletableFuture.completedFuture(known);
+    /** @param segments those of the first page that the search covers */
+    private CompletableFuture<Long> largestTimestamp(List<RemoteSegment> segments, long least) {
+        if (segments.isEmpty()) {
+            return completedFuture(RecordBatch.NO_TIMESTAMP);
         }
-        return loader.load(manifest, segment, offset)
-                .thenCompose(entry -> chunks.examine(entry, () -> largestFrom(entry.chunk(), offset))
-                        .thenCompose(found -> largestIn(segment, entry.chunk().endOffset(), Math.max(known, found))));
+        LongStream ofSegments = Stream.concat(segments.stream(), manifest.segments().stream())
+                .filter(segment -> segment.baseOffset() >= fromOffset)
+                .mapToLong(RemoteSegment::maxTimestampMs);
+        LongStream ofPages = manifest.pages().stream()
+                .filter(page -> page.baseOffset() >= fromOffset)
+                .mapToLong(ManifestPage::maxTimestampMs);
+        long later = LongStream.concat(ofSegments, ofPages).max().orElse(RecordBatch.NO_TIMESTAMP);
+        // The largest timestamp of the first segment may be that of a deleted record.
+        RemoteSegment first = segments.get(0);
+        boolean mayWin = first.baseOffset() < fromOffset && first.maxTimestampMs() >= Math.max(least, later + 1);
+        return mayWin ? largestInSegment(first, fromOffset, later) : completedFuture(later);
+    }
+
+    private CompletableFuture<Long> largestInSegment(RemoteSegment segment, long offset, long known) {
+        if (offset >= segment.endOffset() || known >= segment.maxTimestampMs()) {
+            return completedFuture(known);
+        }
+        return ask(segment, offset, chunk -> largestInChunk(chunk, offset))
+                .thenCompose(answer -> largestInSegment(segment, answer.nextOffset(), Math.max(known, answer.value())));
     }
 
     /** The largest timestamp from an offset on. Blocks. */
-    private static long largestFrom(CachedChunk chunk, long offset) throws IOException {
+    private static long largestInChunk(CachedChunk chunk, long offset) throws IOException {
         long[] largest = {RecordBatch.NO_TIMESTAMP};
         chunk.visit(offset, batch -> {
             if (batch.lastOffset() >= offset && batch.maxTimestamp() > largest[0]) {
                 largest[0] = Math.max(
-                        largest[0], batch.baseOffset() < offset ? largestFrom(batch, offset) : batch.maxTimestamp());
+                        largest[0], batch.baseOffset() < offset ? largestInBatch(batch, offset) : batch.maxTimestamp());
             }
             return true;
         });
         return largest[0];
     }
 
-    private static long largestFrom(RecordBatch batch, long offset) {
+    private static long largestInBatch(RecordBatch batch, long offset) {
         long largest = RecordBatch.NO_TIMESTAMP;
         try (var records = new BatchFilter(MAX_BATCH_BYTES)) {
             for (records.open(batch); records.next(); ) {
