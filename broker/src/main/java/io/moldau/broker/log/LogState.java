@@ -150,6 +150,7 @@ final class LogState {
      * @param roll whether the first batch starts a new segment
      */
     void append(ByteBuffer batches, boolean roll, TopicConfig.Segments limits, long nowMs) {
+        boolean wasEmpty = segments.active().sizeInBytes() == 0;
         try {
             if (roll) {
                 roll(new RecordBatch().wrapStored(batches, batches.position()).baseOffset(), limits, nowMs);
@@ -159,6 +160,10 @@ final class LogState {
             active.write(batches, limits.indexIntervalBytes());
             while (written.next()) {
                 RecordBatch batch = written.batch();
+                // The first batch of a log may begin below its start, and a legacy header has no base offset.
+                if (!wasEmpty && !batch.isLegacy()) {
+                    Assert.atMost(end, batch.baseOffset(), context.partition(), "no offset is used twice");
+                }
                 // Advance the end before anything else can fail, or the next batch would reuse offsets (KAFKA-7866).
                 end = batch.nextOffset();
                 active.added(batch, nowMs, limits.indexIntervalBytes());
@@ -237,6 +242,8 @@ final class LogState {
         } catch (IOException e) {
             throw context.dir().fail("truncating " + context.partition(), e);
         }
+        Assert.atMost(highWatermark, end, context.partition(), "no truncated record counts as replicated");
+        Assert.atMost(durability.recoveryPoint(), end, context.partition(), "no truncated record counts as durable");
         tier.truncated();
         boundsChanged();
     }
@@ -358,6 +365,8 @@ final class LogState {
     }
 
     private void boundsChanged() {
+        Assert.atMost(ordered, start, context.partition(), "no deleted record is served");
+        Assert.atMost(start, highWatermark, context.partition(), "the high watermark is not below the start");
         integrity.quarantine().retain(localStart(), end);
         onStart.run();
     }
@@ -370,6 +379,11 @@ final class LogState {
                     ? 0
                     : new Retention(config.retention(), ordered, highWatermark, nowMs, segments.sizeInBytes())
                             .countDeletable(segments, cursor);
+            if (count > 0) {
+                long deletedEnd = segments.get(count - 1).endOffset();
+                Assert.atMost(
+                        deletedEnd, highWatermark, context.partition(), "retention deletes only what is replicated");
+            }
             if (count == segments.size()) {
                 roll(end, config.segments(), nowMs);
             }
@@ -396,6 +410,7 @@ final class LogState {
 
     /** Deletes the segments below one that begins at {@code offset}, and keeps the start; returns how many. */
     int deleteLocalBelow(long offset, TopicConfig.Segments limits) {
+        Assert.atMost(offset, durability.recoveryPoint(), context.partition(), "the new first segment is durable");
         List<Segment> old = segments.removeFirst(Math.max(0, segments.floor(offset)));
         LOG.info("{} leaves {} segments below offset {} to the bucket", context.partition(), old.size(), offset);
         try {

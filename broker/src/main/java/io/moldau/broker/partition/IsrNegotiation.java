@@ -1,5 +1,6 @@
 package io.moldau.broker.partition;
 
+import io.moldau.broker.log.Assert;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.partition.IsrChanges.IsrProposal;
 import io.moldau.broker.partition.IsrChanges.IsrResult;
@@ -64,6 +65,7 @@ final class IsrNegotiation {
      * @param brokerEpochs the broker epochs from the followers' fetch requests, where present
      */
     void propose(List<Integer> members, Map<Integer, Long> brokerEpochs) {
+        Assert.that(!isr.isChanging(), log.partition(), "one change of the ISR is open at a time");
         send(isr.propose(members, brokerEpochs));
     }
 

@@ -1,5 +1,6 @@
 package io.moldau.broker.partition;
 
+import io.moldau.broker.log.Assert;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.partition.ReadResult.Throttle;
 import io.moldau.broker.partition.Reader.Replica;
@@ -156,6 +157,7 @@ final class LeaderState {
         }
         long replicated = replicatedEnd();
         if (replicated > log.highWatermark()) {
+            Assert.atMost(replicated, log.endOffset(), log.partition(), "the leader has what it acknowledges");
             log.setHighWatermark(replicated);
             parked.acknowledgements().replicated();
             parked.replicas().changed();

@@ -1,5 +1,6 @@
 package io.moldau.broker.partition;
 
+import io.moldau.broker.log.Assert;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.partition.Role.Follower;
 import io.moldau.broker.partition.Role.Unassigned;
@@ -204,7 +205,7 @@ public final class Partition {
     }
 
     private void awaitBucket(PartitionState assigned) {
-        leaveRole();
+        leaveRoleFor(assigned);
         role = new Follower(assigned.leaderEpoch(), assigned.partitionEpoch(), NO_BROKER);
         awaited = assigned;
         parked.refuseAll();
@@ -220,7 +221,8 @@ public final class Partition {
 
     /** Waiting producers keep waiting if this replica led before: its log still has their records. */
     private void becomeLeader(PartitionState assigned) {
-        leaveRole();
+        Assert.that(assigned.leader() == ports.brokerId(), this, "only the assigned leader leads");
+        leaveRoleFor(assigned);
         log.startEpoch(assigned.leaderEpoch());
         continuity().onLeaderAt(log.endOffset());
         followerLog.leaderStart().onLeading();
@@ -243,7 +245,7 @@ public final class Partition {
     }
 
     private void becomeFollower(PartitionState assigned) {
-        leaveRole();
+        leaveRoleFor(assigned);
         role = assigned.asFollower();
         followed = assigned;
         long highWatermark = log.highWatermark();
@@ -290,6 +292,12 @@ public final class Partition {
         role = new Unassigned(role.leaderEpoch(), role.partitionEpoch());
         parked.refuseAll();
         ports.observer().onRole(this);
+    }
+
+    private void leaveRoleFor(PartitionState next) {
+        Assert.atMost(role().leaderEpoch(), next.leaderEpoch(), this, "the leader epoch never falls");
+        Assert.atMost(role().partitionEpoch(), next.partitionEpoch(), this, "the partition epoch never falls");
+        leaveRole();
     }
 
     private void leaveRole() {

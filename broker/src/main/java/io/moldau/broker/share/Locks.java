@@ -1,6 +1,7 @@
 package io.moldau.broker.share;
 
 import io.moldau.broker.coordinator.sharestate.RecordState;
+import io.moldau.broker.log.Assert;
 import io.moldau.config.ShareSettings;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
@@ -96,6 +97,7 @@ final class Locks {
     }
 
     private void apply(Run run, byte type, ShareSettings settings, long nowMs) {
+        Assert.that(run.state == RecordState.ACQUIRED, group, "only a locked record is acknowledged");
         switch (type) {
             case Acknowledgement.ACCEPT -> {
                 ports.count(ShareCount.ACCEPTED, run.size());
@@ -156,6 +158,7 @@ final class Locks {
     }
 
     private void release(Run run, long backoffMs, ShareSettings settings, long nowMs) {
+        Assert.that(run.state == RecordState.ACQUIRED, group, "only a locked record is released");
         if (run.deliveries >= settings.deliveryLimit()) {
             ports.count(ShareCount.OVER_LIMIT, run.size());
             giveUp(run, nowMs);

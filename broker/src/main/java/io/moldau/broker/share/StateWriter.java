@@ -2,6 +2,7 @@ package io.moldau.broker.share;
 
 import io.moldau.broker.coordinator.sharestate.SharePartitionKey;
 import io.moldau.broker.coordinator.sharestate.ShareState;
+import io.moldau.broker.log.Assert;
 import io.moldau.protocol.api.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -85,6 +86,7 @@ final class StateWriter {
         if (!closed) {
             long sequence = window.beginWrite();
             inFlight++;
+            Assert.atMost(inFlight, MAX_IN_FLIGHT, key, "the unanswered writes are bounded");
             ports.count(ShareCount.WRITES, 1);
             ports.store().write(key, leaderEpoch, sequence, state.get(), error -> onWritten(sequence, error));
         }

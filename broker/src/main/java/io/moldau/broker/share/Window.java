@@ -2,6 +2,7 @@ package io.moldau.broker.share;
 
 import io.moldau.broker.coordinator.sharestate.RecordState;
 import io.moldau.broker.coordinator.sharestate.ShareState;
+import io.moldau.broker.log.Assert;
 import io.moldau.config.ShareSettings;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -105,6 +106,7 @@ final class Window {
 
     /** Gives a run a state that has to be stored. */
     void change(Run run, RecordState state, long nowMs) {
+        Assert.that(!run.state.isDone() || run.state == state, "a share partition", "a record that is done stays so");
         run.state = state;
         run.sinceMs = nowMs;
         run.untilMs = nowMs;
@@ -223,6 +225,8 @@ final class Window {
     }
 
     void onStored(long sequence) {
+        // A difference, because the first sequence comes from the store and may overflow.
+        Assert.that(nextWrite - sequence > 0, "a share partition", "only a write that has begun is stored");
         stored = Math.max(stored, sequence);
         tidy();
     }

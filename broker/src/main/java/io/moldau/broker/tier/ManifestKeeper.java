@@ -3,6 +3,7 @@ package io.moldau.broker.tier;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.moldau.broker.log.Assert;
 import io.moldau.broker.partition.Role;
 import io.moldau.broker.tier.bucket.BucketJson;
 import io.moldau.broker.tier.bucket.Manifest;
@@ -32,6 +33,8 @@ public final class ManifestKeeper {
 
     /** {@link SoleWriter#takeOvers} when the last read began. */
     private int takeOvers;
+
+    private @Nullable CompletableFuture<Manifest> lastWrite;
 
     /** To a conditional write; it has neither part if the store has refused. */
     private record Answer(
@@ -126,7 +129,7 @@ public final class ManifestKeeper {
      */
     public CompletableFuture<Manifest> write(Manifest changed) {
         String obstacle = obstacle();
-        return obstacle == null ? takeOver(changed) : refuse(obstacle);
+        return obstacle == null ? replace(changed) : refuse(obstacle);
     }
 
     /** Why this replica must leave the known manifest alone, or null. */
@@ -140,8 +143,7 @@ public final class ManifestKeeper {
         return rival;
     }
 
-    /** Like {@link #write}, also over the manifest of another cluster or a later leader. */
-    public CompletableFuture<Manifest> takeOver(Manifest changed) {
+    private CompletableFuture<Manifest> replace(Manifest changed) {
         int epoch = leaderEpoch();
         if (epoch == NO_CLAIM) {
             return refuse("this replica does not lead");
@@ -150,10 +152,11 @@ public final class ManifestKeeper {
             return refuse("it has changed meanwhile");
         }
         Manifest next = inEra(changed).next(replica.ports().clusterId(), epoch);
+        assertMayWrite(next);
         String version = stored == null ? ObjectStore.ABSENT : stored.version();
         int claim = claimEpoch;
         release();
-        return replica.objects()
+        lastWrite = replica.objects()
                 .bucket()
                 .call(store -> store.putIf(key(), BucketJson.write(next), version))
                 .handle(Answer::new)
@@ -166,6 +169,19 @@ public final class ManifestKeeper {
                     }
                     return written;
                 });
+        return lastWrite;
+    }
+
+    /** Says nothing of offsets and segments: they may come from a damaged manifest. */
+    private void assertMayWrite(Manifest next) {
+        Object owner = replica.partition();
+        Assert.that(lastWrite == null || lastWrite.isDone(), owner, "writes of a manifest do not overlap");
+        Manifest known = known();
+        if (known != null) {
+            Assert.that(next.generation() == known.generation() + 1, owner, "a manifest has the next generation");
+            Assert.that(next.clusterId().equals(known.clusterId()), owner, "a leader replaces no foreign manifest");
+            Assert.atMost(known.leaderEpoch(), next.leaderEpoch(), owner, "a manifest's leader epoch never falls");
+        }
     }
 
     /** A manifest without an era needs no comparison if it is new, or no second writer has ever been known. */

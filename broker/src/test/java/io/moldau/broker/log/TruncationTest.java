@@ -1,9 +1,11 @@
 package io.moldau.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
 import io.moldau.protocol.record.RecordBatch;
+import io.moldau.protocol.runtime.BrokenStateException;
 import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -151,5 +153,26 @@ class TruncationTest {
         fixture.open();
         assertThat(fixture.log().logStartOffset()).isEqualTo(35);
         assertThat(fixture.log().endOffset()).isEqualTo(36);
+    }
+
+    @Test
+    void replacingARecordWithoutATruncationFailsAnAssertion() throws IOException {
+        Log log = durableLog();
+        ByteBuffer atZero = Batches.of(1, 2_000).buffer();
+
+        fixture.run(() -> assertThatThrownBy(() ->
+                        log.tier().state().append(atZero, false, log.config().segments(), 0))
+                .isInstanceOf(BrokenStateException.class)
+                .hasStackTraceContaining("no offset is used twice (40 > 0)"));
+    }
+
+    @Test
+    void aRestartBelowTheOrderedStartFailsAnAssertion() throws IOException {
+        Log log = durableLog();
+
+        fixture.run(() -> assertThatThrownBy(
+                        () -> log.tier().state().restartAt(5, 6, log.config().segments(), 0))
+                .isInstanceOf(BrokenStateException.class)
+                .hasMessage(LogFixture.PARTITION + ": assertion failed: no deleted record is served (6 > 5)"));
     }
 }

@@ -4,6 +4,7 @@ import static io.moldau.broker.tier.upload.TieredBroker.DIRECTORY;
 import static io.moldau.broker.tier.upload.TieredBroker.MANIFEST;
 import static io.moldau.broker.tier.upload.TieredBroker.PASS_MS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.log.Batches;
 import io.moldau.broker.log.Log;
@@ -16,6 +17,7 @@ import io.moldau.broker.partition.PartitionFixture;
 import io.moldau.broker.tier.TieredReplica;
 import io.moldau.broker.tier.bucket.RemoteSegment;
 import io.moldau.protocol.record.ControlRecord;
+import io.moldau.protocol.runtime.BrokenStateException;
 import io.moldau.sim.bucket.BucketFault;
 import io.moldau.sim.bucket.BucketRequest.Kind;
 import io.moldau.sim.bucket.SimObjectStore;
@@ -297,5 +299,19 @@ class UploadsTest {
 
         assertThat(leader.remoteSegments()).isEmpty();
         assertThat(bucket.keys(DIRECTORY)).containsExactly(MANIFEST);
+    }
+
+    @Test
+    void overlappingWritesOfAManifestFailAnAssertion() {
+        leader.segments(3);
+        var known = leader.manifest();
+
+        leader.run(log -> {
+            var manifests = leader.replica().manifests();
+            assertThat(manifests.write(known)).isNotDone();
+            assertThatThrownBy(() -> manifests.write(known))
+                    .isInstanceOf(BrokenStateException.class)
+                    .hasMessageEndingWith("writes of a manifest do not overlap");
+        });
     }
 }
