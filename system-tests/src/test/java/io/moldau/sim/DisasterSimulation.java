@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * changes; then its brokers halt, a {@link Disaster} strikes, and an operator brings the cluster back. No acknowledged
  * record may leave the disks and, where the brokers can know it, the log that has the most of them must lead.
  */
-final class DisasterSimulation implements Run {
+final class DisasterSimulation extends Run {
 
     /** What the user does between the backups and the disaster, which makes the backups most misleading. */
     enum LastChange {
@@ -68,9 +68,7 @@ final class DisasterSimulation implements Run {
             "log.retention.check.interval.ms", "500",
             "log.segment.delete.delay.ms", "500");
 
-    private final long seed;
     private final RandomGenerator chance;
-    private final World world;
     private final Map<String, String> settings = new TreeMap<>(SETTINGS);
     private final Map<String, String> topic = new TreeMap<>();
 
@@ -83,12 +81,10 @@ final class DisasterSimulation implements Run {
     private List<Disaster> disasters = new ArrayList<>();
     private LastChange lastChange;
     private @Nullable Uuid lastTopicId;
-    private boolean stranded;
 
     DisasterSimulation(long seed, boolean onQuorum, int maxFaults) {
-        this.seed = seed;
+        super(new World(seed));
         this.chance = new SplittableRandom(~seed);
-        this.world = new World(seed);
         this.replicas = Math.min(Simulation.BROKERS, 1 + chance.nextInt(4));
         topic.put("retention.ms", "-1");
         topic.put("min.insync.replicas", replicas == 1 || chance.nextInt(4) == 0 ? "1" : "2");
@@ -181,36 +177,27 @@ final class DisasterSimulation implements Run {
     }
 
     @Override
-    public World world() {
-        return world;
-    }
-
-    @Override
-    public boolean isStranded() {
-        return stranded;
-    }
-
-    @Override
-    public void run() {
-        try {
-            SimWriter writer = begin();
-            live();
-            if (!stranded) {
-                boolean idles = halt == Halt.KILL && disasters.stream().anyMatch(Disaster::needsCheckpoints);
-                if (idles || chance.nextBoolean()) {
-                    writer.finish();
-                }
-                if (idles) {
-                    await(writer::isDone, "each write has a result");
-                }
-                world.runFor((idles ? CHECKPOINTED_MS : 0) + chance.nextInt(GAP_MS));
-                writer.slowly();
-                survive();
+    protected void play() {
+        SimWriter writer = begin();
+        live();
+        if (!stranded) {
+            boolean idles = halt == Halt.KILL && disasters.stream().anyMatch(Disaster::needsCheckpoints);
+            if (idles || chance.nextBoolean()) {
+                writer.finish();
             }
-            world.reviewEnd();
-        } catch (RuntimeException | AssertionError e) {
-            throw new FailedRunException(MistakeSimulationTest.class, seed, toString(), world.timeline(), e);
+            if (idles) {
+                await(writer::isDone, "each write has a result");
+            }
+            world.runFor((idles ? CHECKPOINTED_MS : 0) + chance.nextInt(GAP_MS));
+            writer.slowly();
+            survive();
         }
+        world.reviewEnd();
+    }
+
+    @Override
+    protected FailedRunException failure(Throwable cause) {
+        return new FailedRunException(MistakeSimulationTest.class, world.seed(), toString(), world.timeline(), cause);
     }
 
     private SimWriter begin() {

@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
  * their topic begins in one of those formats, and is upgraded before the faults: without leader epochs, a follower
  * truncates to its high watermark, and two failures in a row can lose acknowledged records.
  */
-final class OldFormatSimulation implements Run {
+final class OldFormatSimulation extends Run {
     private static final TopicPartition PARTITION = new TopicPartition("ledger", 0);
     private static final String FORMAT = "message.format.version";
     private static final List<String> RELEASES = List.of("2.8", "0.9.0", "0.10.2");
@@ -30,11 +30,10 @@ final class OldFormatSimulation implements Run {
             Fault.Expiry.class,
             Fault.ClockJump.class);
 
-    private final World world;
     private final Schedule schedule;
 
     OldFormatSimulation(long seed) {
-        this.world = new World(seed);
+        super(new World(seed));
         this.schedule = new Schedule(
                 Schedule.drawFaults(new SplittableRandom(~seed), BROKERS, List.of("b1", "b2", "b3", "c1"), 12)
                         .entries()
@@ -45,39 +44,30 @@ final class OldFormatSimulation implements Run {
     }
 
     @Override
-    public World world() {
-        return world;
+    protected void play() {
+        world.addBrokers(BROKERS, Map.of("inter.broker.protocol.version", "2.8"));
+        world.operator().createTopic(PARTITION.topic(), 1, Map.of(FORMAT, RELEASES.get((int)
+                (world.seed() % RELEASES.size()))));
+        world.runUntil(world.operator()::isDone, LIMIT_MS, world.operator());
+        SimOldClient client = world.oldClient(PARTITION);
+        awaitProgress(client);
+        world.operator().configure(PARTITION.topic(), FORMAT, "2.8");
+        world.runUntil(
+                () -> world.operator().isDone() && world.replicas().useStoredSettings(), LIMIT_MS, "the upgrade");
+        awaitProgress(client);
+
+        schedule.begin(world);
+        world.runFor(schedule.lengthMs() + 1);
+        endFaults(client);
+        SimOldClient late = world.oldClient(PARTITION);
+        awaitProgress(late);
+        world.reviewEnd();
     }
 
     @Override
-    public boolean isStranded() {
-        return false;
-    }
-
-    @Override
-    public void run() {
-        try {
-            world.addBrokers(BROKERS, Map.of("inter.broker.protocol.version", "2.8"));
-            world.operator().createTopic(PARTITION.topic(), 1, Map.of(FORMAT, RELEASES.get((int)
-                    (world.seed() % RELEASES.size()))));
-            world.runUntil(world.operator()::isDone, LIMIT_MS, world.operator());
-            SimOldClient client = world.oldClient(PARTITION);
-            awaitProgress(client);
-            world.operator().configure(PARTITION.topic(), FORMAT, "2.8");
-            world.runUntil(
-                    () -> world.operator().isDone() && world.replicas().useStoredSettings(), LIMIT_MS, "the upgrade");
-            awaitProgress(client);
-
-            schedule.begin(world);
-            world.runFor(schedule.lengthMs() + 1);
-            endFaults(client);
-            SimOldClient late = world.oldClient(PARTITION);
-            awaitProgress(late);
-            world.reviewEnd();
-        } catch (RuntimeException | AssertionError e) {
-            throw new FailedRunException(
-                    OldFormatSimulationTest.class, world.seed(), schedule.toString(), world.timeline(), e);
-        }
+    protected FailedRunException failure(Throwable cause) {
+        return new FailedRunException(
+                OldFormatSimulationTest.class, world.seed(), schedule.toString(), world.timeline(), cause);
     }
 
     private void endFaults(SimOldClient client) {

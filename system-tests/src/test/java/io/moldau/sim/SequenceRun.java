@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * One {@link StepSequence} on one seed, with writes after each step. Then the operator starts all brokers with the right
  * bucket and follows the advice of health until the partition is served, and {@link SequenceRules} judges the result.
  */
-final class SequenceRun implements Run {
+final class SequenceRun extends Run {
 
     /** The operator runs {@code cluster health} after so many steps at most, and after drawn ones. */
     private static final int ADVISED_STEPS = 2;
@@ -43,7 +43,6 @@ final class SequenceRun implements Run {
         }
     }
 
-    private final World world;
     private final SmallCluster cluster;
     private final Set<OperatorStep> taken = EnumSet.noneOf(OperatorStep.class);
     private StepSequence sequence;
@@ -52,7 +51,7 @@ final class SequenceRun implements Run {
     private final SequenceRules rules;
 
     private SequenceRun(World world, StepSequence sequence, int toDraw) {
-        this.world = world;
+        super(world);
         this.cluster = new SmallCluster(world, sequence.shape(), 1);
         this.sequence = sequence;
         this.toDraw = toDraw;
@@ -67,16 +66,6 @@ final class SequenceRun implements Run {
     /** Draws each of so many steps from those that apply. Threads, disks and the network stall at times. */
     static SequenceRun drawn(ClusterShape shape, int steps, long seed) {
         return new SequenceRun(new World(seed), new StepSequence(shape, List.of()), steps);
-    }
-
-    @Override
-    public World world() {
-        return world;
-    }
-
-    @Override
-    public boolean isStranded() {
-        return false;
     }
 
     /** The steps that apply now. */
@@ -97,7 +86,7 @@ final class SequenceRun implements Run {
     }
 
     @Override
-    public void run() {
+    protected void play() {
         begin();
         // Not the world's generator, so that a change of the brokers' timing leaves a seed its steps.
         RandomGenerator chance = new SplittableRandom(~world.seed());
@@ -136,20 +125,17 @@ final class SequenceRun implements Run {
         });
     }
 
-    private void orFail(Runnable part) {
-        try {
-            part.run();
-        } catch (RuntimeException | AssertionError e) {
-            throw new FailedRunException(
-                    toDraw > 0
-                            ? "-Pchaos -Dtest=EnumerationTest#longerSequences"
-                            : "-Dtest=EnumerationTest#oneSequence -Dsim.sequence=" + sequence,
-                    sequence + " ",
-                    world.seed(),
-                    sequence.toString(),
-                    world.timeline(),
-                    e);
-        }
+    @Override
+    protected FailedRunException failure(Throwable cause) {
+        return new FailedRunException(
+                toDraw > 0
+                        ? "-Pchaos -Dtest=EnumerationTest#longerSequences"
+                        : "-Dtest=EnumerationTest#oneSequence -Dsim.sequence=" + sequence,
+                sequence + " ",
+                world.seed(),
+                sequence.toString(),
+                world.timeline(),
+                cause);
     }
 
     private void take(OperatorStep step) {

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * One run in which a share group works through a topic under faults. Then the faults end, the members accept all that is
  * left, and {@link ShareRules} judges the history.
  */
-final class ShareSimulation implements Run {
+final class ShareSimulation extends Run {
     /** What kind of topic the queue is; the seeds take turns. */
     enum Source {
         PLAIN,
@@ -70,7 +70,6 @@ final class ShareSimulation implements Run {
             "group.share.min.session.timeout.ms", "3000",
             "group.share.session.timeout.ms", "3000");
 
-    private final World world;
     private final SplittableRandom chance;
     private final Source source;
     private final Schedule schedule;
@@ -82,10 +81,9 @@ final class ShareSimulation implements Run {
     private final List<SimShareMember> members = new ArrayList<>();
     private @Nullable SimWriter writer;
     private @Nullable SimTransactions transactions;
-    private boolean stranded;
 
     ShareSimulation(long seed) {
-        this.world = new World(seed);
+        super(new World(seed));
         this.chance = new SplittableRandom(~seed);
         this.source = Source.values()[(int) (seed % Source.values().length)];
         this.readCommitted = chance.nextInt(3) > 0;
@@ -125,32 +123,23 @@ final class ShareSimulation implements Run {
     }
 
     @Override
-    public World world() {
-        return world;
+    protected void play() {
+        begin();
+        schedule.begin(world);
+        world.runFor(schedule.lengthMs() + 1);
+        endFaults();
+        rules.requireSafety();
+        finish();
     }
 
     @Override
-    public boolean isStranded() {
-        return stranded;
-    }
-
-    @Override
-    public void run() {
-        try {
-            begin();
-            schedule.begin(world);
-            world.runFor(schedule.lengthMs() + 1);
-            endFaults();
-            rules.requireSafety();
-            finish();
-        } catch (RuntimeException | AssertionError e) {
-            throw new FailedRunException(
-                    ShareSimulationTest.class,
-                    world.seed(),
-                    source + " " + group + "\n" + brokers + "\n" + schedule,
-                    world.timeline(),
-                    e);
-        }
+    protected FailedRunException failure(Throwable cause) {
+        return new FailedRunException(
+                ShareSimulationTest.class,
+                world.seed(),
+                source + " " + group + "\n" + brokers + "\n" + schedule,
+                world.timeline(),
+                cause);
     }
 
     private void begin() {

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * schedule of faults. Then the faults end, every partition must accept writes again, and the writes and reads of the
  * clients are checked.
  */
-final class Simulation implements Run {
+final class Simulation extends Run {
 
     static final String TOPIC = "orders";
     static final int PARTITIONS = 2;
@@ -52,7 +52,6 @@ final class Simulation implements Run {
 
     private final long seed;
     private final Variant variant;
-    private final World world;
 
     private final List<SimWriter> writers = new ArrayList<>();
     private final List<SimCommitter> committers = new ArrayList<>();
@@ -66,7 +65,6 @@ final class Simulation implements Run {
     private final Map<String, String> settings = new HashMap<>();
     private @Nullable TieredRun tiers;
     private boolean tiered;
-    private boolean stranded;
     private Schedule schedule;
     private Class<?> test = SimulationTest.class;
 
@@ -88,9 +86,9 @@ final class Simulation implements Run {
 
     /** A run with a schedule that the seed does not draw. */
     Simulation(long seed, Schedule schedule) {
+        super(new World(seed));
         this.seed = seed;
         this.variant = variant(seed);
-        this.world = new World(seed);
         this.schedule = schedule;
     }
 
@@ -137,30 +135,21 @@ final class Simulation implements Run {
     }
 
     @Override
-    public World world() {
-        return world;
-    }
-
-    @Override
-    public boolean isStranded() {
-        return stranded;
-    }
-
-    @Override
-    public void run() {
-        try {
-            begin();
-            schedule.begin(world);
-            world.runFor(schedule.lengthMs() + 1);
-            endFaults();
-            stranded = !awaitRecovery();
-            if (!stranded) {
-                awaitOperator();
-                checkClients();
-            }
-        } catch (RuntimeException | AssertionError e) {
-            throw new FailedRunException(test, seed, settings + "\n" + variant + "\n" + schedule, world.timeline(), e);
+    protected void play() {
+        begin();
+        schedule.begin(world);
+        world.runFor(schedule.lengthMs() + 1);
+        endFaults();
+        stranded = !awaitRecovery();
+        if (!stranded) {
+            awaitOperator();
+            checkClients();
         }
+    }
+
+    @Override
+    protected FailedRunException failure(Throwable cause) {
+        return new FailedRunException(test, seed, settings + "\n" + variant + "\n" + schedule, world.timeline(), cause);
     }
 
     private void begin() {

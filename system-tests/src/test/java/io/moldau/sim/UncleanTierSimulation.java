@@ -23,7 +23,7 @@ import java.util.random.RandomGenerator;
  * election loses records, so the usual invariants do not hold. What holds: the partition has one history in the end,
  * that of the last such leader, and a consumer reads it from both tiers without a gap.
  */
-final class UncleanTierSimulation implements Run {
+final class UncleanTierSimulation extends Run {
     private static final TopicPartition ID = new TopicPartition(Simulation.TOPIC, 0);
     private static final int LIMIT_MS = 60_000;
     private static final int MAX_ELECTIONS = 3;
@@ -33,7 +33,6 @@ final class UncleanTierSimulation implements Run {
     private static final int LOOK_EVERY_MS = 5;
     private static final long WEEK_MS = 7 * 86_400_000L;
 
-    private final World world;
     private final RandomGenerator chance;
     private final List<String> steps = new ArrayList<>();
 
@@ -44,31 +43,18 @@ final class UncleanTierSimulation implements Run {
     private final Map<Integer, Long> remembered = new TreeMap<>();
 
     UncleanTierSimulation(long seed) {
-        this.world = new World(seed);
+        super(new World(seed));
         this.chance = new SplittableRandom(~seed);
     }
 
     @Override
-    public World world() {
-        return world;
+    protected FailedRunException failure(Throwable cause) {
+        return new FailedRunException(
+                UncleanTierSimulationTest.class, world.seed(), String.join("\n", steps), world.timeline(), cause);
     }
 
     @Override
-    public boolean isStranded() {
-        return false;
-    }
-
-    @Override
-    public void run() {
-        try {
-            tell();
-        } catch (RuntimeException | AssertionError e) {
-            throw new FailedRunException(
-                    UncleanTierSimulationTest.class, world.seed(), String.join("\n", steps), world.timeline(), e);
-        }
-    }
-
-    private void tell() {
+    protected void play() {
         world.addTieredBrokers(Simulation.BROKERS, TieredRun.BROKERS);
         world.invariants().suspend(ID);
         TierRules rules = new TierRules(world, WEEK_MS);
