@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.example.plugins.NoEnvelopes;
 import io.moldau.controller.migration.StoreKind;
 import io.moldau.process.Cluster;
+import io.moldau.process.Limits;
 import io.moldau.process.MoldauCommand;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
@@ -30,10 +31,11 @@ class AuthorizerOnQuorumIT {
             // The first connections of a quorum are older than the authorizer.
             cluster.broker(2).kill9();
             cluster.broker(2).start();
-            admin.createTopics(List.of(new NewTopic("stored", 1, (short) 1)))
-                    .all()
-                    .get();
+            var creation = admin.createTopics(List.of(new NewTopic("stored", 1, (short) 1)));
 
+            assertThat(creation.all())
+                    .as("a change that needs both voters, whose messages the authorizer would deny")
+                    .succeedsWithin(Limits.HANG);
             assertThat(MoldauCommand.run(cluster.bootstrap(), 1, "acl", "test", "--user", "a", "--cluster"))
                     .contains("not authorised for the cluster");
         }
