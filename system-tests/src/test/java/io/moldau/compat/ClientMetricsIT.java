@@ -10,6 +10,7 @@ import io.moldau.consumer.Consumers;
 import io.moldau.consumer.Deserializers;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.producer.Producer;
 import io.moldau.producer.ProducerRecord;
@@ -18,7 +19,6 @@ import io.moldau.producer.Serializers;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,10 +31,6 @@ import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -75,16 +71,14 @@ class ClientMetricsIT {
                 "earliest",
                 "enable.auto.commit",
                 "false");
-        try (var kafkaProducer = new KafkaProducer<>(
-                        Map.of("bootstrap.servers", BROKER.bootstrap(), "client.id", "kafka"),
-                        new StringSerializer(),
-                        new StringSerializer());
+        try (var kafkaProducer = KafkaClients.at(BROKER.bootstrap())
+                        .with("client.id", "kafka")
+                        .producer();
                 Producer<String, String> moldauProducer = Producers.open(
                         ProducerConfig.of(Map.of("bootstrap.servers", BROKER.bootstrap(), "client.id", "moldau")),
                         Serializers.string(),
                         Serializers.string());
-                var kafkaConsumer = new KafkaConsumer<>(
-                        new HashMap<>(with(consumer, "kafka")), new StringDeserializer(), new StringDeserializer());
+                var kafkaConsumer = KafkaClients.of(with(consumer, "kafka")).consumer();
                 Consumer<String, String> moldauConsumer = Consumers.open(
                         ConsumerConfig.of(with(consumer, "moldau")), Deserializers.string(), Deserializers.string())) {
             for (int i = 0; i < RECORDS; i++) {

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
+import io.moldau.process.KafkaClients;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.IntegerSerializer;
 import org.apache.kafka.common.serialization.VoidSerializer;
@@ -67,8 +67,7 @@ class DifferentialIT {
         admin.createTopics(List.of(new NewTopic(FILLED, 1, (short) 1), compacted))
                 .all()
                 .get();
-        try (var producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", bootstrap), new VoidSerializer(), new IntegerSerializer())) {
+        try (var producer = KafkaClients.at(bootstrap).producer(new VoidSerializer(), new IntegerSerializer())) {
             for (int i = 0; i < 100; i++) {
                 producer.send(new ProducerRecord<>(FILLED, 0, FIRST_TIMESTAMP_MS + 10L * i, null, i))
                         .get();

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.process.Ports;
 import java.io.IOException;
@@ -25,11 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -161,29 +158,21 @@ class JmxIT {
                     .all()
                     .get();
         }
-        try (var producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", bootstrap, "enable.idempotence", false, "acks", "all"),
-                new StringSerializer(),
-                new StringSerializer())) {
+        try (var producer = KafkaClients.at(bootstrap)
+                .with("enable.idempotence", false)
+                .with("acks", "all")
+                .producer()) {
             for (int i = 0; i < RECORDS; i++) {
                 producer.send(new ProducerRecord<>("orders", 0, TIMESTAMP, "key", "value " + i))
                         .get();
             }
         }
-        try (var consumer = new KafkaConsumer<>(
-                Map.of(
-                        "bootstrap.servers",
-                        bootstrap,
-                        "group.id",
-                        "readers",
-                        "heartbeat.interval.ms",
-                        200,
-                        "auto.offset.reset",
-                        "earliest",
-                        "enable.auto.commit",
-                        false),
-                new StringDeserializer(),
-                new StringDeserializer())) {
+        try (var consumer = KafkaClients.at(bootstrap)
+                .with("group.id", "readers")
+                .with("heartbeat.interval.ms", 200)
+                .with("auto.offset.reset", "earliest")
+                .with("enable.auto.commit", false)
+                .consumer()) {
             consumer.subscribe(List.of("orders"));
             int[] read = {0};
             await().atMost(Limits.HANG).until(() -> {

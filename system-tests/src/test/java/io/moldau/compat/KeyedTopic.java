@@ -2,6 +2,7 @@ package io.moldau.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,12 +15,9 @@ import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,24 +110,14 @@ final class KeyedTopic {
     }
 
     private static KafkaProducer<String, String> producer(String bootstrap, String codec) {
-        return new KafkaProducer<>(
-                Map.of(
-                        "bootstrap.servers",
-                        bootstrap,
-                        "compression.type",
-                        codec,
-                        "acks",
-                        "all",
-                        "linger.ms",
-                        5,
-                        "batch.size",
-                        4_000,
-                        "delivery.timeout.ms",
-                        Limits.HANG_MS,
-                        "request.timeout.ms",
-                        5_000),
-                new StringSerializer(),
-                new StringSerializer());
+        return KafkaClients.at(bootstrap)
+                .with("compression.type", codec)
+                .with("acks", "all")
+                .with("linger.ms", 5)
+                .with("batch.size", 4_000)
+                .with("delivery.timeout.ms", Limits.HANG_MS)
+                .with("request.timeout.ms", 5_000)
+                .producer();
     }
 
     /** Reads the whole topic, and checks that offsets rise. */
@@ -138,10 +126,10 @@ final class KeyedTopic {
         Map<String, String> read = new TreeMap<>();
         long records = 0;
         long tombstones = 0;
-        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
-                Map.of("bootstrap.servers", bootstrap, "auto.offset.reset", "none", "check.crcs", "true"),
-                new StringDeserializer(),
-                new StringDeserializer())) {
+        try (var consumer = KafkaClients.at(bootstrap)
+                .with("auto.offset.reset", "none")
+                .with("check.crcs", "true")
+                .consumer()) {
             consumer.assign(List.of(partition));
             consumer.seek(partition, 0);
             long end =

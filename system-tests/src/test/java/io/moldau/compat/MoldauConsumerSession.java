@@ -8,6 +8,7 @@ import io.moldau.consumer.ConsumerRecord;
 import io.moldau.consumer.Consumers;
 import io.moldau.consumer.Deserializers;
 import io.moldau.process.BrokerFixture;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.record.RecordHeader;
@@ -22,11 +23,9 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -200,8 +199,7 @@ abstract class MoldauConsumerSession {
         }
         SampleRecords sample = new SampleRecords(topic, partitions, topic.hashCode());
         List<Future<RecordMetadata>> acknowledged = new ArrayList<>();
-        try (KafkaProducer<byte[], byte[]> producer =
-                new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (var producer = KafkaClients.of(properties).byteProducer()) {
             for (int i = 0; i < count; i++) {
                 var record = sample.next();
                 sent.get(record.partition()).add(record.timestamp(), record.key(), record.value(), record.headers());

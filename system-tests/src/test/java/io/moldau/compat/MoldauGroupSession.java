@@ -8,6 +8,7 @@ import io.moldau.compat.member.MemberGroup.Kind;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.ClassPaths;
 import io.moldau.process.JavaProcess;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,10 +18,8 @@ import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -286,10 +285,8 @@ abstract class MoldauGroupSession {
 
     private void produce(String topic) throws Exception {
         List<Future<RecordMetadata>> sent = new ArrayList<>();
-        try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", broker.bootstrap(), "batch.size", "1000"),
-                new ByteArraySerializer(),
-                new ByteArraySerializer())) {
+        try (var producer =
+                KafkaClients.at(broker.bootstrap()).with("batch.size", "1000").byteProducer()) {
             int partitions = producer.partitionsFor(topic).size();
             for (int i = 0; i < BATCH; i++) {
                 sent.add(producer.send(new ProducerRecord<>(topic, i % partitions, null, new byte[10])));

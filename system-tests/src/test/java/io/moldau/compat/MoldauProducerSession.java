@@ -11,6 +11,7 @@ import io.moldau.consumer.Consumer;
 import io.moldau.consumer.Consumers;
 import io.moldau.consumer.Deserializers;
 import io.moldau.process.BrokerFixture;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.producer.ProduceException;
 import io.moldau.producer.Producer;
@@ -31,11 +32,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -198,11 +197,8 @@ abstract class MoldauProducerSession {
 
     /** Reads until that many records have come, with Kafka's consumer. */
     private List<String> readCommitted(String topic, int count) {
-        Map<String, Object> properties =
-                Map.of("bootstrap.servers", broker.bootstrap(), "isolation.level", "read_committed");
         List<String> values = new ArrayList<>();
-        try (KafkaConsumer<byte[], byte[]> consumer =
-                new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+        try (var consumer = KafkaClients.at(broker.bootstrap()).readCommitted().byteConsumer()) {
             TopicPartition partition = new TopicPartition(topic, 0);
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));
@@ -232,9 +228,7 @@ abstract class MoldauProducerSession {
 
     private String read(String topic, int count) {
         RecordChecksum checksum = new RecordChecksum();
-        Map<String, Object> properties = Map.of("bootstrap.servers", broker.bootstrap());
-        try (KafkaConsumer<byte[], byte[]> consumer =
-                new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+        try (var consumer = KafkaClients.at(broker.bootstrap()).byteConsumer()) {
             TopicPartition partition = new TopicPartition(topic, 0);
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.process.MoldauCommand;
 import io.moldau.process.QueryGuide;
@@ -23,7 +24,6 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,10 +46,9 @@ class QueriesIT {
         try (Cluster cluster = Cluster.start("QueriesIT", QueriesIT::replicateInternalTopics, 1, 2, 3);
                 Socket legacy = new Socket(
                         InetAddress.getLoopbackAddress(), cluster.broker(2).port());
-                KafkaProducer<String, String> checkout = new KafkaProducer<>(
-                        Map.of("bootstrap.servers", cluster.bootstrap(), "transactional.id", "checkout"),
-                        new StringSerializer(),
-                        new StringSerializer())) {
+                var checkout = KafkaClients.at(cluster.bootstrap())
+                        .with("transactional.id", "checkout")
+                        .producer()) {
             prepare(cluster, checkout);
             legacy.getOutputStream().write(OLD_REQUEST);
             String first = cluster.broker(1).bootstrap();

@@ -1,5 +1,6 @@
 package io.moldau.compat;
 
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,12 +13,8 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * A topic of sample records in one codec, with small segments: tests write it to one broker and read it from another.
@@ -47,11 +44,12 @@ record SampleTopic(String name, String codec, int records) {
 
     /** Appends sample records that depend on {@code seed}. */
     void append(String bootstrap, long seed) throws ExecutionException, InterruptedException {
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", bootstrap, "compression.type", codec, "linger.ms", 5);
         SampleRecords sample = new SampleRecords(name, PARTITIONS, seed);
         List<Future<RecordMetadata>> sent = new ArrayList<>();
-        try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (var producer = KafkaClients.at(bootstrap)
+                .with("compression.type", codec)
+                .with("linger.ms", 5)
+                .byteProducer()) {
             for (int i = 0; i < records; i++) {
                 sent.add(producer.send(sample.next()));
             }
@@ -66,9 +64,9 @@ record SampleTopic(String name, String codec, int records) {
         List<TopicPartition> partitions = IntStream.range(0, PARTITIONS)
                 .mapToObj(partition -> new TopicPartition(name, partition))
                 .toList();
-        Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap, "auto.offset.reset", "none");
         Map<Integer, RecordChecksum> checksums = new HashMap<>();
-        try (var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+        try (var consumer =
+                KafkaClients.at(bootstrap).with("auto.offset.reset", "none").byteConsumer()) {
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
             Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);

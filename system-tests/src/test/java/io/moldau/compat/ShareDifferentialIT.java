@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.broker.log.Batches;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.KraftBroker;
 import io.moldau.process.Limits;
 import io.moldau.protocol.api.ErrorCode;
@@ -59,9 +60,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.assertj.core.api.SoftAssertions;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -571,9 +570,9 @@ class ShareDifferentialIT {
         configure("share.isolation.level", "read_committed");
         join("a");
         for (Side side : SIDES) {
-            Map<String, Object> settings =
-                    Map.of("bootstrap.servers", "127.0.0.1:" + side.port, "transactional.id", name);
-            try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            try (var producer = KafkaClients.at("127.0.0.1:" + side.port)
+                    .with("transactional.id", name)
+                    .producer()) {
                 producer.initTransactions();
                 for (Runnable end : List.<Runnable>of(
                         producer::abortTransaction, producer::commitTransaction, producer::commitTransaction)) {

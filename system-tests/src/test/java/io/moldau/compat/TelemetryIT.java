@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.process.MoldauCommand;
 import io.moldau.process.Ports;
@@ -12,9 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -45,8 +44,8 @@ class TelemetryIT {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", BROKER.bootstrap()))) {
             admin.createTopics(List.of(new NewTopic("t", 1, (short) 1))).all().get();
         }
-        Map<String, Object> settings = Map.of("bootstrap.servers", BROKER.bootstrap(), "client.id", "app");
-        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        try (var producer =
+                KafkaClients.at(BROKER.bootstrap()).with("client.id", "app").producer()) {
             for (int sent = 1; sent <= 2; sent++) {
                 producer.send(new ProducerRecord<>("t", "value")).get();
                 String sample =

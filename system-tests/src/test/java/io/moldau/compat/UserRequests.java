@@ -3,6 +3,7 @@ package io.moldau.compat;
 import static io.moldau.process.AccessRules.allow;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +33,6 @@ import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -49,8 +49,6 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 /** The requests of a user for a topic, a group and a transactional id of one name, and for the cluster, in order. */
 final class UserRequests {
@@ -304,9 +302,7 @@ final class UserRequests {
     }
 
     private KafkaProducer<String, String> producer(String key, Object value) {
-        Map<String, Object> all = new HashMap<>(settings);
-        all.put(key, value);
-        return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
+        return KafkaClients.of(settings).with(key, value).producer();
     }
 
     private String consume(boolean isMember) {
@@ -315,7 +311,7 @@ final class UserRequests {
         if (isMember) {
             all.put("group.id", name);
         }
-        try (var consumer = new KafkaConsumer<>(all, new StringDeserializer(), new StringDeserializer())) {
+        try (var consumer = KafkaClients.of(all).consumer()) {
             consumer.partitionsFor(name); // otherwise either of two errors may come first
             if (isMember) {
                 consumer.subscribe(names);

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.DirectConnection;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,7 +19,6 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -58,7 +58,6 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -82,10 +81,7 @@ class VersionsIT {
     static void fill() throws Exception {
         for (BrokerFixture broker : List.of(KAFKA, TESTED)) {
             try (Admin admin = broker.admin();
-                    var producer = new KafkaProducer<>(
-                            Map.of("bootstrap.servers", broker.bootstrap()),
-                            new StringSerializer(),
-                            new StringSerializer())) {
+                    var producer = KafkaClients.at(broker.bootstrap()).producer()) {
                 admin.createTopics(List.of(new NewTopic(TOPIC, 2, (short) 1).configs(Map.of("segment.bytes", "1024"))))
                         .all()
                         .get();

@@ -8,6 +8,7 @@ import io.moldau.config.ReporterConfig;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import java.time.Duration;
 import java.util.List;
@@ -17,10 +18,8 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,10 +94,9 @@ class CruiseControlIT {
         Set<Integer> missing =
                 new TreeSet<>(IntStream.rangeClosed(0, 62).boxed().toList());
         missing.removeAll(Set.of(11, 12));
-        try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(
-                Map.of("bootstrap.servers", broker.bootstrap(), "auto.offset.reset", "earliest"),
-                new ByteArrayDeserializer(),
-                new ByteArrayDeserializer())) {
+        try (var consumer = KafkaClients.at(broker.bootstrap())
+                .with("auto.offset.reset", "earliest")
+                .byteConsumer()) {
             consumer.assign(List.of(new TopicPartition(TOPIC, 0), new TopicPartition(TOPIC, 1)));
             await().atMost(PATIENCE).pollInSameThread().untilAsserted(() -> {
                 consumer.poll(Duration.ofMillis(100)).forEach(record -> {

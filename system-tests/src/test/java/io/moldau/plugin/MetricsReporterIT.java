@@ -7,6 +7,7 @@ import com.example.plugins.RecordingReporter;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.process.MoldauCommand;
 import java.time.Duration;
@@ -19,12 +20,10 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -86,10 +85,9 @@ class MetricsReporterIT {
                         List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1e6)))))
                 .all()
                 .get();
-        try (KafkaProducer<String, String> producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", broker.bootstrap(), "client.id", "a client"),
-                new StringSerializer(),
-                new StringSerializer())) {
+        try (var producer = KafkaClients.at(broker.bootstrap())
+                .with("client.id", "a client")
+                .producer()) {
             await().atMost(PATIENCE).until(() -> {
                 producer.send(new ProducerRecord<>("t", "value")).get();
                 return OwnPlugins.calls(broker, "metrics")

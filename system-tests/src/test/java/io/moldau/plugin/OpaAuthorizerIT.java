@@ -10,6 +10,7 @@ import io.moldau.process.BrokerProcess;
 import io.moldau.process.ClassPaths;
 import io.moldau.process.CondaProgram;
 import io.moldau.process.DirectConnection;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.process.MoldauCommand;
 import io.moldau.process.NativeProgram;
@@ -26,12 +27,10 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownServerException;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -130,9 +129,9 @@ class OpaAuthorizerIT {
     }
 
     private String produce(BrokerProcess broker, String user) throws InterruptedException {
-        Map<String, Object> settings = client(broker, user);
-        settings.put("enable.idempotence", user.equals("alice"));
-        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        try (var producer = KafkaClients.of(client(broker, user))
+                .with("enable.idempotence", user.equals("alice"))
+                .producer()) {
             return "offset "
                     + producer.send(new ProducerRecord<>("orders", "one")).get().offset();
         } catch (ExecutionException e) {

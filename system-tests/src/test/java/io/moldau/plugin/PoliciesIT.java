@@ -6,6 +6,7 @@ import com.example.plugins.RecordingPolicy;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
+import io.moldau.process.KafkaClients;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,11 +20,9 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -119,14 +118,12 @@ class PoliciesIT {
     }
 
     private static void produceToNewTopics(BrokerProcess broker, List<String> seen) throws InterruptedException {
-        Map<String, Object> settings = Map.of("bootstrap.servers", broker.bootstrap(), "max.block.ms", 20_000);
-        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        try (var producer =
+                KafkaClients.at(broker.bootstrap()).with("max.block.ms", 20_000).producer()) {
             seen.add("automatic: " + outcome(producer.send(new ProducerRecord<>("automatic", "v"))));
         }
-        try (var producer = new KafkaProducer<>(
-                Map.<String, Object>of("bootstrap.servers", broker.bootstrap(), "max.block.ms", 2_000),
-                new StringSerializer(),
-                new StringSerializer())) {
+        try (var producer =
+                KafkaClients.at(broker.bootstrap()).with("max.block.ms", 2_000).producer()) {
             seen.add("automatic: "
                     + (outcome(producer.send(new ProducerRecord<>("new-forbidden", "v")))
                                     .equals("done")

@@ -8,16 +8,15 @@ import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.ClassPaths;
+import io.moldau.process.KafkaClients;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -104,8 +103,8 @@ class QuotaCallbackIT {
 
     /** The delay that a new producer is told after one record. */
     private static double throttleMs(BrokerProcess broker, String clientId, int bytes) throws Exception {
-        Map<String, Object> settings = Map.of("bootstrap.servers", broker.bootstrap(), "client.id", clientId);
-        try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (var producer =
+                KafkaClients.at(broker.bootstrap()).with("client.id", clientId).byteProducer()) {
             producer.send(new ProducerRecord<>("t", new byte[bytes])).get();
             return producer.metrics().values().stream()
                     .filter(metric -> metric.metricName().name().equals("produce-throttle-time-max"))

@@ -6,17 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.example.plugins.FollowerSelector;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.Cluster;
+import io.moldau.process.KafkaClients;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -42,20 +39,11 @@ class ReplicaSelectorIT {
                                 .with("replica.selector.class", FollowerSelector.class.getName()));
             }
             try (Admin admin = cluster.admin();
-                    var producer = new KafkaProducer<>(
-                            Map.<String, Object>of("bootstrap.servers", cluster.bootstrap()),
-                            new StringSerializer(),
-                            new StringSerializer());
-                    var consumer = new KafkaConsumer<>(
-                            Map.<String, Object>of(
-                                    "bootstrap.servers",
-                                    cluster.bootstrap(),
-                                    "client.id",
-                                    "reader",
-                                    "client.rack",
-                                    "west"),
-                            new StringDeserializer(),
-                            new StringDeserializer())) {
+                    var producer = KafkaClients.at(cluster.bootstrap()).producer();
+                    var consumer = KafkaClients.at(cluster.bootstrap())
+                            .with("client.id", "reader")
+                            .with("client.rack", "west")
+                            .consumer()) {
                 admin.createTopics(List.of(new NewTopic("t", Map.of(0, List.of(1, 2)))))
                         .all()
                         .get();

@@ -12,6 +12,7 @@ import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.process.Ports;
 import io.moldau.protocol.security.TestAuthority;
@@ -31,10 +32,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -155,7 +154,7 @@ class TlsPluginsIT {
                 .get();
         Map<String, Object> settings = new HashMap<>(client("alice"));
         settings.putAll(Map.of("bootstrap.servers", "127.0.0.1:" + port(first), "security.protocol", "SSL"));
-        try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (var producer = KafkaClients.of(settings).byteProducer()) {
             for (int i = 0; i < 10; i++) {
                 assertThat(producer.send(new ProducerRecord<>("t", i % 2, null, new byte[900_000]))
                                 .get()

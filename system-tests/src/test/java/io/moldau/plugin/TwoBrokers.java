@@ -6,6 +6,7 @@ import io.moldau.process.AccessRules;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.SecuredListeners;
 import io.moldau.process.SecuredListeners.Listener;
 import java.io.IOException;
@@ -17,9 +18,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 /** A quorum of two, which forms only after each broker has authenticated to the other on SASL_SSL. */
 final class TwoBrokers implements AutoCloseable {
@@ -60,7 +59,7 @@ final class TwoBrokers implements AutoCloseable {
     void replicate(String topic, Map<String, String> credentials) throws Exception {
         Map<String, Object> client = listeners.client(first(), Listener.SASL_PLAINTEXT, credentials);
         try (Admin admin = Logins.admin(client);
-                var producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+                var producer = KafkaClients.of(client).producer()) {
             AccessRules.eventually(
                     () -> assertThat(admin.describeCluster().nodes().get()).hasSize(2));
             NewTopic both = new NewTopic(topic, Map.of(0, List.of(1, 2), 1, List.of(2, 1)));

@@ -3,13 +3,13 @@ package io.moldau.release;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.moldau.process.BrokerProcess;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -24,8 +24,6 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** The records, transactions and offsets that each release gets. The stored samples hold them: never change one. */
 final class Orders {
@@ -115,30 +113,21 @@ final class Orders {
     }
 
     static KafkaProducer<byte[], byte[]> producer(BrokerProcess broker, Map<String, Object> more) {
-        Map<String, Object> settings = new HashMap<>(more);
-        settings.put("bootstrap.servers", broker.bootstrap());
-        settings.put("max.block.ms", Limits.HANG_MS);
-        return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+        return KafkaClients.of(more)
+                .with("bootstrap.servers", broker.bootstrap())
+                .with("max.block.ms", Limits.HANG_MS)
+                .byteProducer();
     }
 
     static KafkaConsumer<byte[], byte[]> consumer(BrokerProcess broker, String group) {
-        Map<String, Object> settings = Map.of(
-                "bootstrap.servers",
-                broker.bootstrap(),
-                "group.id",
-                group,
-                "group.instance.id",
-                group + "-1",
-                "enable.auto.commit",
-                false,
-                "auto.offset.reset",
-                "earliest",
-                "isolation.level",
-                "read_committed",
-                "fetch.max.wait.ms",
-                50,
-                "default.api.timeout.ms",
-                Limits.HANG_MS);
-        return new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        return KafkaClients.at(broker.bootstrap())
+                .with("group.id", group)
+                .with("group.instance.id", group + "-1")
+                .with("enable.auto.commit", false)
+                .with("auto.offset.reset", "earliest")
+                .readCommitted()
+                .with("fetch.max.wait.ms", 50)
+                .with("default.api.timeout.ms", Limits.HANG_MS)
+                .byteConsumer();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,13 +29,11 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -121,9 +120,8 @@ class ApplicationsIT {
 
     /** Writes lines to the word count's topic and to the file that Connect watches. */
     private static void write(String bootstrap, Path source, int from, int to) throws Exception {
-        Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap, "acks", "all");
         List<Future<RecordMetadata>> acknowledgements = new ArrayList<>();
-        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        try (var producer = KafkaClients.at(bootstrap).with("acks", "all").producer()) {
             for (int i = from; i < to; i++) {
                 acknowledgements.add(
                         producer.send(new ProducerRecord<>(WordCountApp.LINES, i % PARTITIONS, null, line(i))));
@@ -181,8 +179,7 @@ class ApplicationsIT {
         private final Map<String, LinkedHashSet<Long>> counted = new HashMap<>();
 
         Counts(String bootstrap) {
-            consumer = new KafkaConsumer<>(
-                    Map.of("bootstrap.servers", bootstrap), new StringDeserializer(), new LongDeserializer());
+            consumer = KafkaClients.at(bootstrap).consumer(new StringDeserializer(), new LongDeserializer());
             List<TopicPartition> all = IntStream.range(0, PARTITIONS)
                     .mapToObj(partition -> new TopicPartition(WordCountApp.COUNTS, partition))
                     .toList();

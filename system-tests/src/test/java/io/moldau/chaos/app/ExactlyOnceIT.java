@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.process.ZooKeeperView;
 import java.nio.file.Path;
@@ -21,12 +22,10 @@ import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,9 +122,10 @@ class ExactlyOnceIT {
 
     /** Writes one line after the other until {@link #finishing}, and returns how many. */
     private int write(String bootstrap) {
-        Map<String, Object> settings = Map.of(
-                "bootstrap.servers", bootstrap, "delivery.timeout.ms", Limits.HANG_MS, "max.block.ms", Limits.HANG_MS);
-        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        try (var producer = KafkaClients.at(bootstrap)
+                .with("delivery.timeout.ms", Limits.HANG_MS)
+                .with("max.block.ms", Limits.HANG_MS)
+                .producer()) {
             int lines = 0;
             for (; !finishing; lines++) {
                 producer.send(new ProducerRecord<>(WordCountApp.LINES, "word-" + lines % WORDS))
@@ -151,10 +151,8 @@ class ExactlyOnceIT {
     }
 
     private static KafkaConsumer<String, Long> reader(String bootstrap) {
-        var reader = new KafkaConsumer<>(
-                Map.<String, Object>of("bootstrap.servers", bootstrap, "isolation.level", "read_committed"),
-                new StringDeserializer(),
-                new LongDeserializer());
+        var reader =
+                KafkaClients.at(bootstrap).readCommitted().consumer(new StringDeserializer(), new LongDeserializer());
         reader.assign(COUNTS);
         return reader;
     }

@@ -7,6 +7,7 @@ import io.moldau.config.RemoteConfig;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.process.MoldauCommand;
 import java.io.IOException;
@@ -22,12 +23,8 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -98,8 +95,9 @@ class RemoteReadsIT {
 
     /** Aborts every second transaction, from the first on. */
     private static void produce() {
-        Map<String, Object> settings = Map.of("bootstrap.servers", BROKER.bootstrap(), "transactional.id", "shop");
-        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        try (var producer = KafkaClients.at(BROKER.bootstrap())
+                .with("transactional.id", "shop")
+                .producer()) {
             producer.initTransactions();
             for (int transaction = 0; transaction < TRANSACTIONS; transaction++) {
                 producer.beginTransaction();
@@ -118,17 +116,12 @@ class RemoteReadsIT {
     }
 
     private static List<Integer> consume(String isolation) {
-        Map<String, Object> settings = Map.of(
-                "bootstrap.servers",
-                BROKER.bootstrap(),
-                "isolation.level",
-                isolation,
-                "auto.offset.reset",
-                "none",
-                "fetch.max.wait.ms",
-                50);
         List<Integer> numbers = new ArrayList<>();
-        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+        try (var consumer = KafkaClients.at(BROKER.bootstrap())
+                .with("isolation.level", isolation)
+                .with("auto.offset.reset", "none")
+                .with("fetch.max.wait.ms", 50)
+                .consumer()) {
             consumer.assign(List.of(ORDERS));
             consumer.seek(ORDERS, 0);
             await().atMost(Limits.HANG)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.process.Minio;
 import java.util.ArrayList;
@@ -16,12 +17,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,7 +72,7 @@ class S3BrokerIT {
     }
 
     private static void write(Map<String, Object> client) throws Exception {
-        try (var producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+        try (var producer = KafkaClients.of(client).producer()) {
             List<Future<?>> writes = new ArrayList<>();
             for (int i = 0; i < RECORDS; i++) {
                 writes.add(producer.send(new ProducerRecord<>(ORDERS.topic(), i + PADDING)));
@@ -88,7 +85,7 @@ class S3BrokerIT {
 
     private static List<Integer> read(Map<String, Object> client) {
         List<Integer> numbers = new ArrayList<>();
-        try (var consumer = new KafkaConsumer<>(client, new StringDeserializer(), new StringDeserializer())) {
+        try (var consumer = KafkaClients.of(client).consumer()) {
             consumer.assign(List.of(ORDERS));
             consumer.seekToBeginning(List.of(ORDERS));
             while (numbers.size() < RECORDS) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.process.Cluster;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.KafkaDumpLog;
 import io.moldau.process.Limits;
 import io.moldau.process.MoldauCommand;
@@ -20,12 +21,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -163,8 +160,7 @@ class AuditIT {
                 topic,
                 replicas,
                 Map.of("segment.bytes", Integer.toString(RECORDS / 4 * RECORD_BYTES), "min.insync.replicas", "1"));
-        try (var producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", cluster.bootstrap()), new StringSerializer(), new StringSerializer())) {
+        try (var producer = KafkaClients.at(cluster.bootstrap()).producer()) {
             producer.send(new ProducerRecord<>(topic, value(0))).get();
             for (int i = 1; i < RECORDS; i++) {
                 var unused = producer.send(new ProducerRecord<>(topic, value(i)));
@@ -176,10 +172,8 @@ class AuditIT {
 
     /** Counts the records and checks their values. The consumer ignores checksums, so only the broker protects it. */
     private int read(TopicPartition partition) {
-        try (var consumer = new KafkaConsumer<>(
-                Map.of("bootstrap.servers", cluster.bootstrap(), "check.crcs", "false"),
-                new StringDeserializer(),
-                new StringDeserializer())) {
+        try (var consumer =
+                KafkaClients.at(cluster.bootstrap()).with("check.crcs", "false").consumer()) {
             consumer.assign(List.of(partition));
             consumer.seek(partition, 0);
             Instant deadline = Instant.now().plus(Limits.HANG);

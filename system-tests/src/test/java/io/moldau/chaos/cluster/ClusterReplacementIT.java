@@ -8,6 +8,7 @@ import io.moldau.chaos.traffic.TransactionalWriter.Outcome;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
+import io.moldau.process.KafkaClients;
 import io.moldau.protocol.runtime.TestSeed;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,9 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -126,14 +125,12 @@ class ClusterReplacementIT {
     }
 
     private Map<TopicPartition, List<String>> committed() {
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", cluster.bootstrap(), "isolation.level", "read_committed");
         List<TopicPartition> partitions = IntStream.range(0, PARTITIONS)
                 .mapToObj(partition -> new TopicPartition(TOPIC, partition))
                 .toList();
         Map<TopicPartition, List<String>> records = new HashMap<>();
         partitions.forEach(partition -> records.put(partition, new ArrayList<>()));
-        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+        try (var consumer = KafkaClients.at(cluster.bootstrap()).readCommitted().consumer()) {
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
             Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.ContainerNode;
 import io.moldau.process.JavaProcess;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.process.MetadataProbe;
 import io.moldau.process.MoldauCommand;
@@ -30,12 +31,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
@@ -172,8 +169,8 @@ class ContainerClusterIT {
         client.put("bootstrap.servers", each(brokers, id -> address("OUTER", id)));
         client.putAll(Map.of("group.id", topic, "auto.offset.reset", "earliest"));
         try (Admin admin = Admin.create(client);
-                var producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer());
-                var consumer = new KafkaConsumer<>(client, new StringDeserializer(), new StringDeserializer())) {
+                var producer = KafkaClients.of(client).producer();
+                var consumer = KafkaClients.of(client).consumer()) {
             eventually(() -> assertThat(admin.describeCluster().nodes().get())
                     .extracting(Node::id)
                     .containsExactlyInAnyOrderElementsOf(brokers));

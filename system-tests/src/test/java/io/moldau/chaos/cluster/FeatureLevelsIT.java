@@ -6,6 +6,7 @@ import io.moldau.chaos.traffic.SwitchingProducers;
 import io.moldau.process.ClassPaths;
 import io.moldau.process.Cluster;
 import io.moldau.process.JavaProcess;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.process.Log4j;
 import io.moldau.protocol.runtime.TestSeed;
@@ -20,10 +21,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -102,10 +101,8 @@ class FeatureLevelsIT {
 
     /** Reads committed records up to the high watermarks, which an open transaction would prevent. */
     private static List<String> readAll(Cluster cluster, Admin admin) throws Exception {
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", cluster.bootstrap(), "isolation.level", "read_committed");
         List<String> values = new ArrayList<>();
-        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+        try (var consumer = KafkaClients.at(cluster.bootstrap()).readCommitted().consumer()) {
             consumer.assign(PARTITIONS);
             consumer.seekToBeginning(PARTITIONS);
             for (TopicPartition partition : PARTITIONS) {

@@ -8,6 +8,7 @@ import io.moldau.cli.Moldau;
 import io.moldau.cli.common.Console;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.Cluster;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.process.MoldauCommand;
 import java.io.ByteArrayOutputStream;
@@ -20,9 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -59,20 +58,12 @@ class JobsIT {
     /** Each record has its number as timestamp, and one of a hundred keys. */
     private static void fill(String topic, List<Integer> replicas, String codec, int records) throws Exception {
         try (Admin admin = cluster.admin();
-                var producer = new KafkaProducer<>(
-                        Map.of(
-                                "bootstrap.servers",
-                                cluster.bootstrap(),
-                                "compression.type",
-                                codec,
-                                "batch.size",
-                                200_000,
-                                "linger.ms",
-                                50,
-                                "max.in.flight.requests.per.connection",
-                                1),
-                        new StringSerializer(),
-                        new StringSerializer())) {
+                var producer = KafkaClients.at(cluster.bootstrap())
+                        .with("compression.type", codec)
+                        .with("batch.size", 200_000)
+                        .with("linger.ms", 50)
+                        .with("max.in.flight.requests.per.connection", 1)
+                        .producer()) {
             admin.createTopics(List.of(new NewTopic(topic, Map.of(0, replicas))
                             .configs(Map.of("segment.bytes", "3000000", "retention.ms", "-1"))))
                     .all()

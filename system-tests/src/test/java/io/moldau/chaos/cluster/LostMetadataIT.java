@@ -6,6 +6,7 @@ import io.moldau.chaos.traffic.Traffic;
 import io.moldau.controller.migration.StoreKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.process.MoldauCommand;
 import io.moldau.protocol.runtime.TestSeed;
@@ -15,20 +16,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -226,12 +223,11 @@ class LostMetadataIT {
     }
 
     private static List<String> readCommitted(Cluster cluster, String last) {
-        Map<String, Object> settings = Map.of(
-                "bootstrap.servers", cluster.bootstrap(),
-                "isolation.level", "read_committed",
-                "auto.offset.reset", "earliest");
         List<String> values = new ArrayList<>();
-        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+        try (var consumer = KafkaClients.at(cluster.bootstrap())
+                .readCommitted()
+                .with("auto.offset.reset", "earliest")
+                .consumer()) {
             consumer.assign(List.of(LEDGER));
             Awaitility.await("the last record")
                     .atMost(Limits.HANG)
@@ -245,11 +241,11 @@ class LostMetadataIT {
     }
 
     private static KafkaProducer<String, String> producer(Cluster cluster, Map<String, Object> more) {
-        Map<String, Object> settings = new HashMap<>(more);
-        settings.put("bootstrap.servers", cluster.bootstrap());
-        settings.put("transaction.timeout.ms", 900_000);
-        settings.put("max.block.ms", Limits.HANG.toMillis());
-        return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+        return KafkaClients.of(more)
+                .with("bootstrap.servers", cluster.bootstrap())
+                .with("transaction.timeout.ms", 900_000)
+                .with("max.block.ms", Limits.HANG.toMillis())
+                .producer();
     }
 
     private static ProducerRecord<String, String> record(String value) {

@@ -6,6 +6,7 @@ import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
 import io.moldau.process.CpuTime;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.ZooKeeperView;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,11 +22,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -179,17 +178,12 @@ class ManyPartitionsIT {
 
     /** One record to each partition, acknowledged by all in-sync replicas. */
     private void writeToEach(Cluster cluster) {
-        Map<String, Object> settings = Map.of(
-                "bootstrap.servers",
-                cluster.bootstrap(),
-                "acks",
-                "all",
-                "batch.size",
-                1_024,
-                "reconnect.backoff.ms",
-                20);
         AtomicInteger acknowledged = new AtomicInteger();
-        try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (var producer = KafkaClients.at(cluster.bootstrap())
+                .with("acks", "all")
+                .with("batch.size", 1_024)
+                .with("reconnect.backoff.ms", 20)
+                .byteProducer()) {
             topics.forEach((topic, partitions) -> {
                 for (int partition = 0; partition < partitions; partition++) {
                     var unused = producer.send(

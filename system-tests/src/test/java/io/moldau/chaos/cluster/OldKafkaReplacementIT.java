@@ -9,6 +9,7 @@ import io.moldau.process.BrokerKind;
 import io.moldau.process.ClassPaths;
 import io.moldau.process.Cluster;
 import io.moldau.process.JavaProcess;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Log4j;
 import io.moldau.process.ZooKeeperView;
 import java.io.IOException;
@@ -30,10 +31,8 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -346,10 +345,8 @@ class OldKafkaReplacementIT {
     }
 
     private List<ConsumerRecord<String, String>> read(String topic) {
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", cluster.bootstrap(), "isolation.level", "read_committed");
         List<ConsumerRecord<String, String>> records = new ArrayList<>();
-        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+        try (var consumer = KafkaClients.at(cluster.bootstrap()).readCommitted().consumer()) {
             consumer.assign(partitions(topic));
             consumer.seekToBeginning(partitions(topic));
             Map<TopicPartition, Long> ends = consumer.endOffsets(partitions(topic));

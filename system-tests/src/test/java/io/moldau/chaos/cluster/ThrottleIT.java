@@ -3,6 +3,7 @@ package io.moldau.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.process.Cluster;
+import io.moldau.process.KafkaClients;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -132,10 +132,7 @@ class ThrottleIT {
     }
 
     private KafkaProducer<byte[], byte[]> producer() {
-        return new KafkaProducer<>(
-                Map.of("bootstrap.servers", cluster.bootstrap(), "acks", "all"),
-                new ByteArraySerializer(),
-                new ByteArraySerializer());
+        return KafkaClients.at(cluster.bootstrap()).with("acks", "all").byteProducer();
     }
 
     /** Writes for {@code duration} to {@code partition}, which requires all its replicas in the ISR. */

@@ -10,6 +10,7 @@ import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.RemotePartition;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.process.Minio;
 import io.moldau.process.MoldauCommand;
@@ -31,8 +32,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.MemoryRecords;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -182,16 +181,11 @@ class TierRestoreIT {
 
     /** Aborts every third transaction. Each is longer than half a segment, so that uploads end inside them. */
     private void transactUntil(Cluster cluster, BooleanSupplier enough) {
-        Map<String, Object> settings = Map.of(
-                "bootstrap.servers",
-                cluster.bootstrap(),
-                "transactional.id",
-                "ledger",
-                "batch.size",
-                0,
-                "max.block.ms",
-                Limits.HANG.toMillis());
-        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        try (var producer = KafkaClients.at(cluster.bootstrap())
+                .with("transactional.id", "ledger")
+                .with("batch.size", 0)
+                .with("max.block.ms", Limits.HANG.toMillis())
+                .producer()) {
             producer.initTransactions();
             await().atMost(Limits.HANG)
                     .pollInSameThread()
@@ -246,9 +240,10 @@ class TierRestoreIT {
     }
 
     private static KafkaConsumer<String, String> consumer(Cluster cluster, String isolation) {
-        Map<String, Object> settings = Map.of(
-                "bootstrap.servers", cluster.bootstrap(), "isolation.level", isolation, "auto.offset.reset", "none");
-        return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+        return KafkaClients.at(cluster.bootstrap())
+                .with("isolation.level", isolation)
+                .with("auto.offset.reset", "none")
+                .consumer();
     }
 
     /** The end of a partition's last segment in the bucket. The kill may have come before the manifest listed it. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Minio;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,13 +19,10 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
@@ -119,10 +117,9 @@ class TieringOffIT {
     }
 
     private static KafkaProducer<String, String> producer(Cluster cluster, String id) {
-        var producer = new KafkaProducer<>(
-                Map.<String, Object>of("bootstrap.servers", cluster.bootstrap(), "transactional.id", id),
-                new StringSerializer(),
-                new StringSerializer());
+        var producer = KafkaClients.at(cluster.bootstrap())
+                .with("transactional.id", id)
+                .producer();
         producer.initTransactions();
         return producer;
     }
@@ -155,10 +152,9 @@ class TieringOffIT {
 
     private static List<String> read(Cluster cluster, String isolation) {
         List<String> keys = new ArrayList<>();
-        try (var consumer = new KafkaConsumer<>(
-                Map.<String, Object>of("bootstrap.servers", cluster.bootstrap(), "isolation.level", isolation),
-                new StringDeserializer(),
-                new StringDeserializer())) {
+        try (var consumer = KafkaClients.at(cluster.bootstrap())
+                .with("isolation.level", isolation)
+                .consumer()) {
             consumer.assign(PARTITIONS);
             consumer.seekToBeginning(PARTITIONS);
             Map<TopicPartition, Long> ends = consumer.endOffsets(PARTITIONS);

@@ -10,6 +10,7 @@ import io.moldau.process.BrokerProcess;
 import io.moldau.process.ClassPaths;
 import io.moldau.process.Cluster;
 import io.moldau.process.JavaProcess;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.process.Log4j;
 import io.moldau.protocol.runtime.TestSeed;
@@ -26,9 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -193,11 +192,9 @@ class TransactionVersionIT {
 
     /** What a reader of committed records gets, up to the last transaction. */
     private List<Entry> read(int lastTransaction) {
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", cluster.bootstrap(), "isolation.level", "read_committed");
         TopicPartition partition = new TopicPartition("topic", 0);
         List<Entry> records = new ArrayList<>();
-        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+        try (var consumer = KafkaClients.at(cluster.bootstrap()).readCommitted().consumer()) {
             consumer.assign(Set.of(partition));
             consumer.seekToBeginning(Set.of(partition));
             ClusterView.await("the last transaction", () -> {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,13 +14,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -115,18 +113,11 @@ class TransactionsTakeOverIT {
     }
 
     private KafkaProducer<String, String> producer(String transactionalId) {
-        KafkaProducer<String, String> producer = new KafkaProducer<>(
-                Map.of(
-                        "bootstrap.servers",
-                        cluster.bootstrap(),
-                        "transactional.id",
-                        transactionalId,
-                        "transaction.timeout.ms",
-                        900_000,
-                        "max.block.ms",
-                        Limits.HANG_MS),
-                new StringSerializer(),
-                new StringSerializer());
+        var producer = KafkaClients.at(cluster.bootstrap())
+                .with("transactional.id", transactionalId)
+                .with("transaction.timeout.ms", 900_000)
+                .with("max.block.ms", Limits.HANG_MS)
+                .producer();
         producers.add(producer);
         producer.initTransactions();
         return producer;
@@ -165,11 +156,11 @@ class TransactionsTakeOverIT {
 
     /** All records that a read_committed consumer returns now. */
     private List<String> committed(TopicPartition partition) {
-        Map<String, Object> settings = Map.of(
-                "bootstrap.servers", cluster.bootstrap(), "isolation.level", "read_committed", "group.id", "reader");
         List<String> records = new ArrayList<>();
-        try (KafkaConsumer<String, String> consumer =
-                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+        try (var consumer = KafkaClients.at(cluster.bootstrap())
+                .readCommitted()
+                .with("group.id", "reader")
+                .consumer()) {
             consumer.assign(Set.of(partition));
             consumer.seekToBeginning(Set.of(partition));
             long end = Objects.requireNonNull(

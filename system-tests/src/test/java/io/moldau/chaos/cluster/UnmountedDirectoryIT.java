@@ -5,16 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.chaos.traffic.Traffic;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
+import io.moldau.process.KafkaClients;
 import io.moldau.protocol.runtime.TestSeed;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -93,8 +92,8 @@ class UnmountedDirectoryIT {
 
     /** Writes one record and returns its offset. */
     private long write(TopicPartition partition) throws Exception {
-        Map<String, Object> settings = Map.of("bootstrap.servers", cluster.bootstrap(), "acks", "all");
-        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        try (var producer =
+                KafkaClients.at(cluster.bootstrap()).with("acks", "all").producer()) {
             return producer.send(new ProducerRecord<>(partition.topic(), partition.partition(), null, "value"))
                     .get()
                     .offset();

@@ -12,6 +12,7 @@ import io.moldau.process.BrokerProcess;
 import io.moldau.process.ClassPaths;
 import io.moldau.process.Cluster;
 import io.moldau.process.JavaProcess;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.KraftBroker;
 import io.moldau.process.Limits;
 import java.nio.file.Path;
@@ -27,9 +28,7 @@ import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
@@ -321,15 +320,11 @@ class ConsumerProtocolIT {
 
     /** All committed copies, sorted. */
     private static List<Integer> copies(Cluster cluster, int atLeast) {
-        Map<String, Object> settings = Map.of(
-                "bootstrap.servers",
-                cluster.bootstrap(),
-                "isolation.level",
-                "read_committed",
-                "auto.offset.reset",
-                "earliest");
         List<Integer> values = new ArrayList<>();
-        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+        try (var consumer = KafkaClients.at(cluster.bootstrap())
+                .readCommitted()
+                .with("auto.offset.reset", "earliest")
+                .consumer()) {
             consumer.assign(IntStream.range(0, PARTITIONS)
                     .mapToObj(partition -> new TopicPartition(COPIES, partition))
                     .toList());

@@ -8,6 +8,7 @@ import io.moldau.compat.member.MemberGroup.Kind;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +24,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
@@ -60,10 +60,8 @@ class GroupFailoverIT {
     private void failBrokers(String assignor, Kind java) throws Exception {
         try (Cluster cluster = Cluster.start("GroupFailover", GroupFailoverIT::settings, 1, 2, 3);
                 Admin admin = cluster.admin();
-                KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(
-                        Map.of("bootstrap.servers", cluster.bootstrap(), "acks", "all"),
-                        new ByteArraySerializer(),
-                        new ByteArraySerializer());
+                var producer =
+                        KafkaClients.at(cluster.bootstrap()).with("acks", "all").byteProducer();
                 MemberGroup group = new MemberGroup(
                         cluster.bootstrap(), BrokerFixture.freshDirectory("GroupMembers"), GROUP, TOPIC, List.of())) {
             admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 3)))

@@ -9,6 +9,7 @@ import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,10 +21,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
@@ -116,8 +115,7 @@ class GroupsBackToKafkaIT {
     }
 
     private void write(Cluster cluster) throws Exception {
-        try (var producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", cluster.bootstrap()), new StringSerializer(), new StringSerializer())) {
+        try (var producer = KafkaClients.at(cluster.bootstrap()).producer()) {
             for (int i = 0; i < BATCH; i++) {
                 producer.send(new ProducerRecord<>(TOPIC, written++ % PARTITIONS, null, ""))
                         .get();

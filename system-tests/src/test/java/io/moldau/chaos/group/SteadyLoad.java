@@ -2,9 +2,9 @@ package io.moldau.chaos.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
@@ -13,7 +13,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Writes a record to each partition of a topic at a fixed period. The values count from 0, through all partitions. */
 final class SteadyLoad implements AutoCloseable {
@@ -27,10 +26,10 @@ final class SteadyLoad implements AutoCloseable {
     private int written;
 
     SteadyLoad(String bootstrap, String topic, int partitions, int periodMs) {
-        producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", bootstrap, "delivery.timeout.ms", Limits.HANG_MS, "linger.ms", 5),
-                new StringSerializer(),
-                new StringSerializer());
+        producer = KafkaClients.at(bootstrap)
+                .with("delivery.timeout.ms", Limits.HANG_MS)
+                .with("linger.ms", 5)
+                .producer();
         writing = thread.scheduleWithFixedDelay(() -> write(topic, partitions), 0, periodMs, TimeUnit.MILLISECONDS);
     }
 

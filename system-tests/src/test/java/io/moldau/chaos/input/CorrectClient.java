@@ -1,14 +1,13 @@
 package io.moldau.chaos.input;
 
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.LongDeserializer;
@@ -61,23 +60,17 @@ final class CorrectClient {
     }
 
     private void run() {
-        Map<String, Object> producing = Map.of(
-                "bootstrap.servers",
-                bootstrap,
-                "acks",
-                "all",
-                "linger.ms",
-                0,
-                "request.timeout.ms",
-                Limits.HANG_MS,
-                "retries",
-                0,
-                "enable.idempotence",
-                false);
-        Map<String, Object> consuming =
-                Map.of("bootstrap.servers", bootstrap, "auto.offset.reset", "none", "fetch.max.wait.ms", 100);
-        try (var producer = new KafkaProducer<>(producing, new VoidSerializer(), new LongSerializer());
-                var consumer = new KafkaConsumer<>(consuming, new VoidDeserializer(), new LongDeserializer())) {
+        try (var producer = KafkaClients.at(bootstrap)
+                        .with("acks", "all")
+                        .with("linger.ms", 0)
+                        .with("request.timeout.ms", Limits.HANG_MS)
+                        .with("retries", 0)
+                        .with("enable.idempotence", false)
+                        .producer(new VoidSerializer(), new LongSerializer());
+                var consumer = KafkaClients.at(bootstrap)
+                        .with("auto.offset.reset", "none")
+                        .with("fetch.max.wait.ms", 100)
+                        .consumer(new VoidDeserializer(), new LongDeserializer())) {
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));
             while (!ending) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.ResidentMemory;
 import io.moldau.process.SecuredListeners;
 import io.moldau.process.SecuredListeners.Listener;
@@ -28,7 +29,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -150,10 +150,9 @@ class UnauthenticatedFloodIT {
     }
 
     private KafkaProducer<String, String> producer() {
-        return new KafkaProducer<>(
-                listeners.client(broker, Listener.SASL_SSL, SecuredListeners.login("PLAIN", SecuredListeners.ADMIN)),
-                new StringSerializer(),
-                new StringSerializer());
+        return KafkaClients.of(listeners.client(
+                        broker, Listener.SASL_SSL, SecuredListeners.login("PLAIN", SecuredListeners.ADMIN)))
+                .producer();
     }
 
     /** Ends the flood, and lasts as long as one. */

@@ -11,6 +11,7 @@ import io.moldau.config.ClientConfig;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.ClassPaths;
 import io.moldau.process.JavaProcess;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.process.LocalProgram;
 import io.moldau.process.NativeCommand;
@@ -29,12 +30,9 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
@@ -103,9 +101,9 @@ final class WorkQueue implements AutoCloseable {
     }
 
     KafkaProducer<String, String> producer(Map<String, Object> more) {
-        Map<String, Object> settings = settings(more);
-        settings.put("delivery.timeout.ms", Limits.HANG_MS);
-        return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+        return KafkaClients.of(settings(more))
+                .with("delivery.timeout.ms", Limits.HANG_MS)
+                .producer();
     }
 
     static Place place(RecordMetadata stored) {
@@ -194,8 +192,8 @@ final class WorkQueue implements AutoCloseable {
     /** All records that a topic has now. */
     List<ConsumerRecord<String, String>> read(String topic) {
         List<ConsumerRecord<String, String>> records = new ArrayList<>();
-        Map<String, Object> settings = settings(Map.of("auto.offset.reset", "earliest", "fetch.max.wait.ms", 10));
-        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+        try (var consumer = KafkaClients.of(settings(Map.of("auto.offset.reset", "earliest", "fetch.max.wait.ms", 10)))
+                .consumer()) {
             consumer.assign(consumer.partitionsFor(topic).stream()
                     .map(each -> new TopicPartition(topic, each.partition()))
                     .toList());

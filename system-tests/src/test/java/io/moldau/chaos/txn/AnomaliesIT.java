@@ -7,6 +7,7 @@ import io.moldau.process.BrokerProcess;
 import io.moldau.process.ClassPaths;
 import io.moldau.process.Cluster;
 import io.moldau.process.JavaProcess;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.process.Log4j;
 import io.moldau.protocol.runtime.TestSeed;
@@ -22,7 +23,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -154,9 +154,8 @@ class AnomaliesIT {
     }
 
     private KafkaConsumer<String, String> consumer(String isolation) {
-        return new KafkaConsumer<>(
-                Map.of("bootstrap.servers", cluster.bootstrap(), "isolation.level", isolation),
-                new StringDeserializer(),
-                new StringDeserializer());
+        return KafkaClients.at(cluster.bootstrap())
+                .with("isolation.level", isolation)
+                .consumer();
     }
 }

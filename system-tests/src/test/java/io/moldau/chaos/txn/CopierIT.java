@@ -7,6 +7,7 @@ import io.moldau.process.BrokerProcess;
 import io.moldau.process.ClassPaths;
 import io.moldau.process.Cluster;
 import io.moldau.process.JavaProcess;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.process.Log4j;
 import io.moldau.process.NativeCommand;
@@ -28,11 +29,8 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -121,8 +119,7 @@ class CopierIT {
             awaitLeaders(admin);
         }
         AtomicReference<Exception> failure = new AtomicReference<>();
-        try (var producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", cluster.bootstrap()), new StringSerializer(), new StringSerializer())) {
+        try (var producer = KafkaClients.at(cluster.bootstrap()).producer()) {
             for (int i = 0; i < RECORDS; i++) {
                 var record = new ProducerRecord<String, String>(SOURCE, i % PARTITIONS, null, "" + i / PARTITIONS);
                 Future<?> unused = producer.send(record, (metadata, error) -> failure.compareAndSet(null, error));
@@ -144,10 +141,7 @@ class CopierIT {
     }
 
     private KafkaConsumer<String, String> reader() {
-        var reader = new KafkaConsumer<>(
-                Map.<String, Object>of("bootstrap.servers", cluster.bootstrap(), "isolation.level", "read_committed"),
-                new StringDeserializer(),
-                new StringDeserializer());
+        var reader = KafkaClients.at(cluster.bootstrap()).readCommitted().consumer();
         List<TopicPartition> all = IntStream.range(0, PARTITIONS)
                 .mapToObj(partition -> new TopicPartition(COPY, partition))
                 .toList();

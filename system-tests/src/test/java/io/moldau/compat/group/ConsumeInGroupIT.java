@@ -3,11 +3,9 @@ package io.moldau.compat.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.process.BrokerFixture;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.MoldauCommand;
-import java.util.Map;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -41,10 +39,8 @@ class ConsumeInGroupIT {
     }
 
     private static void write(String topic, int perPartition) throws Exception {
-        try (var producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", BROKER.bootstrap(), "linger.ms", 0),
-                new StringSerializer(),
-                new StringSerializer())) {
+        try (var producer =
+                KafkaClients.at(BROKER.bootstrap()).with("linger.ms", 0).producer()) {
             for (int i = 0; i < perPartition * PARTITIONS; i++) {
                 producer.send(new ProducerRecord<>(topic, i % PARTITIONS, null, "r" + i))
                         .get();

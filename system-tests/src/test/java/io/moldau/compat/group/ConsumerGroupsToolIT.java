@@ -7,6 +7,7 @@ import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.ClassPaths;
 import io.moldau.process.JavaProcess;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.process.Log4j;
 import java.io.IOException;
@@ -23,7 +24,6 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.IntegerSerializer;
@@ -123,10 +123,8 @@ class ConsumerGroupsToolIT {
     static void createTopics() throws Exception {
         for (BrokerFixture broker : List.of(KAFKA, TESTED)) {
             try (Admin admin = broker.admin();
-                    var producer = new KafkaProducer<>(
-                            Map.of("bootstrap.servers", broker.bootstrap()),
-                            new VoidSerializer(),
-                            new IntegerSerializer())) {
+                    var producer = KafkaClients.at(broker.bootstrap())
+                            .producer(new VoidSerializer(), new IntegerSerializer())) {
                 admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1)))
                         .all()
                         .get();

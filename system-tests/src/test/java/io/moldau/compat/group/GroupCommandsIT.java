@@ -3,6 +3,7 @@ package io.moldau.compat.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.process.BrokerFixture;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.process.MoldauCommand;
 import java.time.Duration;
@@ -15,7 +16,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.IntegerDeserializer;
@@ -98,8 +98,8 @@ class GroupCommandsIT {
     /** Writes the records, and returns the timestamp of the last ones. */
     private static long writeRecords() throws Exception {
         long lastMs = System.currentTimeMillis();
-        try (var producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", BROKER.bootstrap()), new VoidSerializer(), new IntegerSerializer())) {
+        try (var producer =
+                KafkaClients.at(BROKER.bootstrap()).producer(new VoidSerializer(), new IntegerSerializer())) {
             for (int i = 0; i < RECORDS; i++) {
                 for (int partition = 0; partition < 2; partition++) {
                     long timestampMs = lastMs - (RECORDS - 1 - i) * STEP_MS;
@@ -112,18 +112,12 @@ class GroupCommandsIT {
     }
 
     private static KafkaConsumer<Void, Integer> consumer() {
-        Map<String, Object> settings = Map.of(
-                "bootstrap.servers",
-                BROKER.bootstrap(),
-                "group.id",
-                "billing",
-                "group.instance.id",
-                "till",
-                "session.timeout.ms",
-                Limits.HANG_MS,
-                "enable.auto.commit",
-                "false");
-        return new KafkaConsumer<>(settings, new VoidDeserializer(), new IntegerDeserializer());
+        return KafkaClients.at(BROKER.bootstrap())
+                .with("group.id", "billing")
+                .with("group.instance.id", "till")
+                .with("session.timeout.ms", Limits.HANG_MS)
+                .with("enable.auto.commit", "false")
+                .consumer(new VoidDeserializer(), new IntegerDeserializer());
     }
 
     /** Removes the static member, which stays in the group after it has closed, until its session timeout. */

@@ -1,9 +1,9 @@
 package io.moldau.compat.group;
 
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -51,13 +51,12 @@ final class Members implements AutoCloseable {
     }
 
     private void add(String topic, Map<String, Object> memberSettings) {
-        Map<String, Object> settings = new HashMap<>(memberSettings);
-        settings.put("bootstrap.servers", bootstrap);
-        settings.put("group.id", group);
-        settings.put("enable.auto.commit", "false");
-        settings.put("auto.offset.reset", "earliest");
-        KafkaConsumer<Void, Integer> consumer =
-                new KafkaConsumer<>(settings, new VoidDeserializer(), new IntegerDeserializer());
+        var consumer = KafkaClients.of(memberSettings)
+                .with("bootstrap.servers", bootstrap)
+                .with("group.id", group)
+                .with("enable.auto.commit", "false")
+                .with("auto.offset.reset", "earliest")
+                .consumer(new VoidDeserializer(), new IntegerDeserializer());
         consumer.subscribe(List.of(topic));
         consumers.add(consumer);
     }

@@ -7,6 +7,7 @@ import io.moldau.compat.PrometheusText;
 import io.moldau.compat.tools.ToolRun;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
 import io.moldau.process.MoldauCommand;
 import io.moldau.process.Ports;
@@ -17,9 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,8 +47,7 @@ class ShareToolsIT {
     @Test
     void aQueueIsConsumedWatchedResetAndDeleted() throws Exception {
         moldau("topic create jobs --partitions 1");
-        try (var producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", BROKER.bootstrap()), new StringSerializer(), new StringSerializer())) {
+        try (var producer = KafkaClients.at(BROKER.bootstrap()).producer()) {
             for (int i = 0; i < 5; i++) {
                 producer.send(new ProducerRecord<>("jobs", "job-" + i)).get();
             }

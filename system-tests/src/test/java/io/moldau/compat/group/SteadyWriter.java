@@ -1,7 +1,7 @@
 package io.moldau.compat.group;
 
+import io.moldau.process.KafkaClients;
 import io.moldau.process.Limits;
-import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -11,7 +11,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /** Writes to a topic at a steady rate until it is stopped. {@link #finish} fails if a record could not be written. */
@@ -29,8 +28,7 @@ final class SteadyWriter implements AutoCloseable {
     private SteadyWriter(String bootstrap, String topic, int recordsPerSecond) {
         this.topic = topic;
         this.recordsPerTick = recordsPerSecond / TICKS_PER_SECOND;
-        this.producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", bootstrap), new ByteArraySerializer(), new ByteArraySerializer());
+        this.producer = KafkaClients.at(bootstrap).byteProducer();
     }
 
     static SteadyWriter start(String bootstrap, String topic, int recordsPerSecond) {
