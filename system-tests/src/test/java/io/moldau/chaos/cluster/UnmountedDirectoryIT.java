@@ -58,6 +58,10 @@ class UnmountedDirectoryIT {
                         new NewTopic("single", Map.of(0, List.of(1), 1, List.of(1)))))
                 .all()
                 .get();
+        ClusterView.await(
+                "the log of single-0",
+                () -> Files.exists(volume.resolve("single-0"))
+                        || Files.exists(volume(broker, "a").resolve("single-0")));
         TopicPartition single = new TopicPartition("single", Files.exists(volume.resolve("single-0")) ? 0 : 1);
         write(single);
         Traffic traffic = Traffic.on("copied", 4, cluster.bootstrap(), RECORDS_PER_SECOND, SEED);
