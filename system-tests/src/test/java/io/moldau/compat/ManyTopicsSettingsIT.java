@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.MoldauCommand;
-import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -22,7 +21,7 @@ class ManyTopicsSettingsIT {
 
     @Test
     void healthReadsThemAll() throws Exception {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", BROKER.bootstrap()))) {
+        try (Admin admin = BROKER.admin()) {
             admin.createTopics(IntStream.range(0, 2_500)
                             .mapToObj(each -> new NewTopic("t" + each, 1, (short) 1))
                             .toList())

@@ -7,6 +7,7 @@ import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.KafkaClients;
+import io.moldau.process.Limits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -118,8 +119,9 @@ class PoliciesIT {
     }
 
     private static void produceToNewTopics(BrokerProcess broker, List<String> seen) throws InterruptedException {
-        try (var producer =
-                KafkaClients.at(broker.bootstrap()).with("max.block.ms", 20_000).producer()) {
+        try (var producer = KafkaClients.at(broker.bootstrap())
+                .with("max.block.ms", Limits.HANG_MS)
+                .producer()) {
             seen.add("automatic: " + outcome(producer.send(new ProducerRecord<>("automatic", "v"))));
         }
         try (var producer =

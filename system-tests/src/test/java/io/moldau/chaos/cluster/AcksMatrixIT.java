@@ -12,6 +12,7 @@ import io.moldau.chaos.traffic.Writer;
 import io.moldau.controller.migration.StoreKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
+import io.moldau.process.Limits;
 import io.moldau.protocol.runtime.TestSeed;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -193,7 +194,9 @@ class AcksMatrixIT {
                 "bootstrap.servers", cluster.bootstrap(), "acks", acks, "enable.idempotence", false, "retries", 0);
         try (var producer = new KafkaProducer<>(settings, new VoidSerializer(), new ByteArraySerializer())) {
             var record = new ProducerRecord<Void, byte[]>(partition.topic(), partition.partition(), null, new byte[9]);
-            return producer.send(record).get(20, TimeUnit.SECONDS).offset();
+            return producer.send(record)
+                    .get(Limits.HANG_MS, TimeUnit.MILLISECONDS)
+                    .offset();
         }
     }
 }
