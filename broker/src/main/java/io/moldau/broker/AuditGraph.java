@@ -21,9 +21,7 @@ record AuditGraph(BrokerContext broker, Partitions partitions, Auditor auditor) 
                 broker.id(),
                 replication.partitions(),
                 broker::image,
-                broker::address,
-                broker.dialer(),
-                broker.ports().random(),
+                broker.peers(),
                 broker.jobs(),
                 broker.ports().jobThreads());
         Auditor auditor = new Auditor(broker.config().storage().audit(), ports);

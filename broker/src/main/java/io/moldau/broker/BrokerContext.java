@@ -2,6 +2,7 @@ package io.moldau.broker;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.AwaitMetadata;
+import io.moldau.broker.control.Peers;
 import io.moldau.broker.jobs.Jobs;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataHistory;
@@ -63,6 +64,11 @@ record BrokerContext(
     @Nullable
     HostPort address(int broker) {
         return image().address(broker, listener());
+    }
+
+    /** Reaches the other brokers, from the controller loop. */
+    Peers peers() {
+        return new Peers(dialer, this::address, ports.random());
     }
 
     <Q extends ApiMessage> ApiHandler<Q> awaitingMetadata(ApiHandler<Q> handler) {

@@ -106,10 +106,7 @@ final class GroupGraph implements Part {
                 new ConsumerGroupDescribeHandler(calls, consumers),
                 new ShareGroupHeartbeatHandler(calls, shares),
                 new ShareGroupDescribeHandler(calls, shares),
-                new DescribeShareGroupOffsetsHandler(
-                        calls,
-                        shares,
-                        new ShareEnds(broker::image, broker.listener(), broker.dialer(), ports.random())),
+                new DescribeShareGroupOffsetsHandler(calls, shares, new ShareEnds(broker::image, broker.peers())),
                 new AlterShareGroupOffsetsHandler(calls, shares),
                 new DeleteShareGroupOffsetsHandler(calls, shares),
                 new KeepShareStatesHandler(calls, lookup),
@@ -123,8 +120,7 @@ final class GroupGraph implements Part {
     ShareStateStore shareStates(Loop loop) {
         BrokerPorts ports = broker.ports();
         return new BatchingStateStore(
-                new CoordinatorChannel(
-                        broker.id(), calls, lookup, broker::address, broker.dialer(), loop, ports.random()),
+                new CoordinatorChannel(broker.id(), calls, lookup, broker.peers(), loop),
                 loop,
                 ports.clock(),
                 ports.random());

@@ -21,8 +21,7 @@ record JobGraph(BrokerContext broker, Partitions partitions) implements Part {
     public List<ApiHandler<?>> handlers() {
         BrokerPorts ports = broker.ports();
         ReplicaScanner scanner = new ReplicaScanner(partitions, ports.jobThreads(), ports.clock(), ports.heapBytes());
-        ScanContext context = new ScanContext(
-                broker.id(), broker.jobs(), scanner, broker::image, broker.dialer(), broker.listener(), ports.random());
+        ScanContext context = new ScanContext(broker.id(), broker.jobs(), scanner, broker::image, broker.peers());
         return List.of(
                 new DescribeJobsHandler(broker.jobs()),
                 new CancelJobHandler(broker.jobs()),

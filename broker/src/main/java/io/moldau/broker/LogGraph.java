@@ -86,7 +86,7 @@ final class LogGraph implements Part {
         var unconfirmed = new UnconfirmedTopics(verified, loop, facts, configs.stored(), store);
         this.witness =
                 new Witness(broker.id(), broker.clusterId(), ports, verified, configs.stored(), unconfirmed, store);
-        this.leaders = new LeaderLogReads(broker.id(), verified, broker.dialer(), broker::address, ports.random());
+        this.leaders = new LeaderLogReads(broker.id(), verified, broker.peers());
         this.replicas = new Replicas(
                 store,
                 partitions,

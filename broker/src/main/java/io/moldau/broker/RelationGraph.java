@@ -37,8 +37,7 @@ public final class RelationGraph implements Part {
         this.broker = broker;
         this.local = new LocalFragments(
                 broker.id(), catalog, broker.loop(), ports.background(), ports.clock(), ports.heapBytes());
-        this.gatherer = new ClusterGatherer(
-                catalog, local, broker::image, broker.dialer(), broker.listener(), ports.background(), ports.random());
+        this.gatherer = new ClusterGatherer(catalog, local, broker::image, broker.peers(), ports.background());
         this.queries = new Queries(
                 catalog,
                 gatherer,
@@ -51,11 +50,9 @@ public final class RelationGraph implements Part {
                 () -> current.get().rules(),
                 catalog,
                 broker::image,
-                broker.dialer(),
-                broker.listener(),
+                broker.peers(),
                 ports.background(),
                 ports.jobThreads(),
-                ports.random(),
                 ports.heapBytes());
         this.changes = new LocalChanges(local, context);
         this.rules = new Rules(context, ports.store(), changes);

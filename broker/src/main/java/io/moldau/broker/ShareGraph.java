@@ -64,8 +64,7 @@ final class ShareGraph implements Part {
         handlers.add(new WriteDeadLettersHandler(letterTopics));
         for (PartitionShard shard : partitions.shards()) {
             ShareStateStore store = groups.shareStates(shard.loop());
-            var leaders = new LetterCalls(
-                    broker.id(), shard.loop(), letterTopics, broker::address, broker.dialer(), ports.random());
+            var leaders = new LetterCalls(broker.id(), shard.loop(), letterTopics, broker.peers());
             var letters = new LetterWriter(shard.loop(), letterPorts, leaders);
             shards.put(shard, new ShareShard(shard, ports.clock(), ports.readThreads(), store, letters, settings));
         }

@@ -99,7 +99,7 @@ final class TierGraph implements Part {
             return shard;
         });
         this.recallTurns = new RecallTurns(broker.loop());
-        this.recallChecks = new RecallChecks(broker.dialer(), broker::address, ports.random());
+        this.recallChecks = new RecallChecks(broker.peers());
         replication.partitions().shards().forEach(shard -> new Leftovers(shard, ports).start());
         this.deletions = new RemoteDeletions(broker.ports().store(), broker.loop(), ports);
         broker.metadata().listen(deletions::onImage);

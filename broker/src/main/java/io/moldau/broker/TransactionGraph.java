@@ -51,11 +51,9 @@ final class TransactionGraph implements Part {
         }
         this.verifier = new TransactionVerifier(
                 lookup::coordinatorOf,
-                broker.listener(),
-                broker.dialer(),
-                ports.random(),
+                broker.peers(),
                 () -> verifies(broker.configs().broker().get(), features));
-        this.markers = new TransactionMarkerSender(broker::image, broker.listener(), broker.dialer(), ports.random());
+        this.markers = new TransactionMarkerSender(broker::image, broker.peers());
         ProducerIds producerIds = new ProducerIds(broker.loop(), control.producerIdBlocks());
         this.coordinators = new Coordinators<>(
                 new TransactionCoordinatorKind(config.transactions(), ports.clock(), producerIds::take, markers),

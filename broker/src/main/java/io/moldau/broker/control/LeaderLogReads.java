@@ -24,11 +24,8 @@ import io.moldau.protocol.record.MemoryRecords;
 import io.moldau.protocol.record.RecordBatches;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.transport.client.BrokerClient;
-import io.moldau.protocol.transport.client.BrokerClients;
 import io.moldau.protocol.transport.client.Call;
-import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.RpcCallback;
-import io.moldau.protocol.transport.client.RpcFailure;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,8 +34,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntFunction;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,28 +55,18 @@ public final class LeaderLogReads implements LeaderLog.Source {
     private static final int NO_EPOCH = -1;
     private static final int TIMEOUT_MS = 10_000;
     private static final int BUCKET_WAIT_MS = 5_000;
-    private static final int MAX_BACKOFF_MS = 1_000;
 
     private final int brokerId;
     private final MetadataStore store;
-    private final Dialer dialer;
-    private final IntFunction<@Nullable HostPort> addresses;
-    private final RandomGenerator random;
-    private final Map<Loop, BrokerClients> clients = new LinkedHashMap<>();
+    private final Peers peers;
+    private final Map<Loop, BrokerCalls> calls = new LinkedHashMap<>();
     private boolean closed;
 
-    /** @param addresses of the inter-broker listeners; null for a broker that is not live */
-    public LeaderLogReads(
-            int brokerId,
-            MetadataStore store,
-            Dialer dialer,
-            IntFunction<@Nullable HostPort> addresses,
-            RandomGenerator random) {
+    /** Opens no connection. */
+    public LeaderLogReads(int brokerId, MetadataStore store, Peers peers) {
         this.brokerId = brokerId;
         this.store = store;
-        this.dialer = dialer;
-        this.addresses = addresses;
-        this.random = random;
+        this.peers = peers;
     }
 
     @Override
@@ -90,25 +75,20 @@ public final class LeaderLogReads implements LeaderLog.Source {
             Outcome<Optional<LeaderAndIsr>> stored =
                     read.map(found -> found.map(node -> PartitionStateNode.decode(partition, node)));
             LeaderAndIsr state = stored.isDone() ? stored.value().orElse(null) : null;
-            HostPort address = state == null ? null : addresses.apply(state.leader());
+            HostPort address = state == null ? null : peers.addresses().apply(state.leader());
             if (state == null || address == null || state.leader() == brokerId || closed) {
                 owner.execute(() -> done.accept(null));
                 return;
             }
-            BrokerClients ofLoop = clients.computeIfAbsent(owner, this::newClients);
-            owner.execute(() -> done.accept(new Leader(partition, state, ofLoop.of(state.leader(), address))));
+            BrokerCalls ofLoop = calls.computeIfAbsent(owner, loop -> new BrokerCalls(peers.on(loop)));
+            owner.execute(() -> done.accept(new Leader(partition, state, ofLoop.client(state.leader(), address))));
         });
-    }
-
-    private BrokerClients newClients(Loop loop) {
-        return new BrokerClients(
-                new Dialer(dialer.transport(), dialer.clock(), loop, dialer.options()), MAX_BACKOFF_MS, random);
     }
 
     /** Closes the connections. */
     public void close() {
         closed = true;
-        clients.forEach((loop, ofLoop) -> loop.execute(ofLoop::closeAll));
+        calls.forEach((loop, ofLoop) -> loop.execute(ofLoop::disconnect));
     }
 
     private record Page(List<LeaderLog.Batch> batches, long highWatermark, long orderedStart, boolean diverges) {}
@@ -236,18 +216,10 @@ public final class LeaderLogReads implements LeaderLog.Source {
                 ApiMessage request, int version, Class<R> type, Function<R, T> read) {
             var answered = new CompletableFuture<R>();
             CompletableFuture<T> result = answered.thenApply(read);
-            RpcCallback<R> callback = new RpcCallback<>() {
-                @Override
-                public void onResponse(R response, int answeredVersion) {
-                    answered.complete(response);
-                }
-
-                @Override
-                public void onFailure(RpcFailure failure) {
-                    answered.completeExceptionally(new ApiException(
-                            ErrorCode.NETWORK_EXCEPTION, "broker " + state.leader() + " does not answer: " + failure));
-                }
-            };
+            RpcCallback<R> callback = BrokerCalls.callback(
+                    answered::complete,
+                    failure -> answered.completeExceptionally(new ApiException(
+                            ErrorCode.NETWORK_EXCEPTION, "broker " + state.leader() + " does not answer: " + failure)));
             client.send(Call.of(request, type, TIMEOUT_MS, callback).withVersions(version, version));
             return result;
         }

@@ -2,6 +2,8 @@ package io.moldau.broker.api.share;
 
 import io.moldau.broker.api.group.GroupCalls;
 import io.moldau.broker.api.group.GroupCoordinatorLookup;
+import io.moldau.broker.control.BrokerCalls;
+import io.moldau.broker.control.Peers;
 import io.moldau.broker.coordinator.sharestate.ShareState;
 import io.moldau.broker.coordinator.sharestate.ShareStateBytes;
 import io.moldau.broker.coordinator.sharestate.ShareStateStore.Loaded;
@@ -10,7 +12,6 @@ import io.moldau.broker.coordinator.sharestate.StateReply;
 import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.broker.share.state.BatchingStateStore;
 import io.moldau.broker.share.state.StateChannel;
-import io.moldau.config.HostPort;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.KeepShareStatesRequest;
@@ -18,25 +19,15 @@ import io.moldau.protocol.message.KeepShareStatesRequest.KeepShareStatesRequestC
 import io.moldau.protocol.message.KeepShareStatesResponse;
 import io.moldau.protocol.message.KeepShareStatesResponse.KeepShareStatesResponseReply;
 import io.moldau.protocol.runtime.Loop;
-import io.moldau.protocol.transport.client.BrokerClients;
-import io.moldau.protocol.transport.client.Call;
-import io.moldau.protocol.transport.client.Dialer;
-import io.moldau.protocol.transport.client.RpcCallback;
-import io.moldau.protocol.transport.client.RpcFailure;
-import io.moldau.protocol.transport.client.RpcOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
-import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Passes calls to a coordinator on this broker directly, and to any other as KeepShareStates. Owned by one loop. */
 public final class CoordinatorChannel implements StateChannel {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorChannel.class);
-    private static final int MAX_BACKOFF_MS = 1_000;
 
     /** A connection serves all coordinators of a broker, and the store limits the requests of each. */
     private static final int MAX_IN_FLIGHT = 64;
@@ -44,39 +35,16 @@ public final class CoordinatorChannel implements StateChannel {
     private final int brokerId;
     private final GroupCalls local;
     private final GroupCoordinatorLookup lookup;
-    private final IntFunction<@Nullable HostPort> addresses;
     private final Loop loop;
-    private final BrokerClients clients;
+    private final BrokerCalls remote;
 
-    /**
-     * Opens no connection.
-     *
-     * @param addresses of the live brokers' listeners for each other
-     * @param shared has the transport and the security; this channel has connections of its own, on {@code loop}
-     */
-    public CoordinatorChannel(
-            int brokerId,
-            GroupCalls local,
-            GroupCoordinatorLookup lookup,
-            IntFunction<@Nullable HostPort> addresses,
-            Dialer shared,
-            Loop loop,
-            RandomGenerator random) {
+    /** Opens no connection; those that calls open belong to {@code loop}. */
+    public CoordinatorChannel(int brokerId, GroupCalls local, GroupCoordinatorLookup lookup, Peers peers, Loop loop) {
         this.brokerId = brokerId;
         this.local = local;
         this.lookup = lookup;
-        this.addresses = addresses;
         this.loop = loop;
-        RpcOptions usual = shared.options();
-        RpcOptions options = new RpcOptions(
-                usual.clientId(),
-                usual.dialTimeoutMs(),
-                usual.requestTimeoutMs(),
-                MAX_IN_FLIGHT,
-                usual.connection(),
-                usual.security());
-        this.clients = new BrokerClients(
-                new Dialer(shared.transport(), shared.clock(), loop, options), MAX_BACKOFF_MS, random);
+        this.remote = new BrokerCalls(peers.on(loop).withLimits(peers.timeoutMs(), MAX_IN_FLIGHT));
     }
 
     @Override
@@ -101,26 +69,19 @@ public final class CoordinatorChannel implements StateChannel {
                     error -> later.accept(StateReply.failed(calls, error)));
             return;
         }
-        HostPort address = addresses.apply(broker);
-        if (address == null) {
-            later.accept(StateReply.failed(calls, ErrorCode.COORDINATOR_NOT_AVAILABLE));
-            return;
-        }
-        RpcCallback<KeepShareStatesResponse> callback = new RpcCallback<>() {
-            @Override
-            public void onResponse(KeepShareStatesResponse response, int version) {
-                done.accept(replies(calls, response));
-            }
-
-            @Override
-            public void onFailure(RpcFailure failure) {
-                LOG.debug("broker {} has not answered for {} delivery states: {}", broker, calls.size(), failure);
-                later.accept(StateReply.failed(calls, ErrorCode.COORDINATOR_NOT_AVAILABLE));
-            }
-        };
-        clients.of(broker, address)
-                .send(Call.of(
-                        request(calls), KeepShareStatesResponse.class, BatchingStateStore.FLIGHT_TIMEOUT_MS, callback));
+        remote.send(
+                broker,
+                request(calls),
+                KeepShareStatesResponse.class,
+                BatchingStateStore.FLIGHT_TIMEOUT_MS,
+                response -> done.accept(replies(calls, response)),
+                failure -> {
+                    if (!failure.equals(BrokerCalls.NOT_LIVE)) {
+                        LOG.debug(
+                                "broker {} has not answered for {} delivery states: {}", broker, calls.size(), failure);
+                    }
+                    later.accept(StateReply.failed(calls, ErrorCode.COORDINATOR_NOT_AVAILABLE));
+                });
     }
 
     private static KeepShareStatesRequest request(List<StateCall> calls) {

@@ -1,19 +1,16 @@
 package io.moldau.broker.coordinator.txn;
 
-import io.moldau.config.Endpoint;
+import io.moldau.broker.control.BrokerCalls;
+import io.moldau.broker.control.Peers;
 import io.moldau.config.HostPort;
-import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.protocol.transport.client.BrokerClient;
-import io.moldau.protocol.transport.client.BrokerClients;
 import io.moldau.protocol.transport.client.Call;
-import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.RpcCallback;
 import io.moldau.protocol.transport.client.RpcFailure;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.random.RandomGenerator;
 
 /**
  * Batches items ("parts") into requests of one API to other brokers: one request is in flight to each broker, and the
@@ -23,8 +20,6 @@ import java.util.random.RandomGenerator;
  * @param <R> the response
  */
 final class BatchedRequests<P, R> {
-
-    private static final int MAX_BACKOFF_MS = 1_000;
 
     /** Bounds a request where thousands of transactions end at once: a transactional id may have 32 KB. */
     private static final int MAX_PARTS = 1_000;
@@ -47,28 +42,28 @@ final class BatchedRequests<P, R> {
     }
 
     private final Api<P, R> api;
-    private final String listener;
-    private final BrokerClients clients;
+    private final Peers peers;
+    private final BrokerCalls calls;
     private final Map<Integer, Queue> byBroker = new HashMap<>();
 
-    BatchedRequests(Api<P, R> api, String listener, Dialer dialer, RandomGenerator random) {
+    BatchedRequests(Api<P, R> api, Peers peers) {
         this.api = api;
-        this.listener = listener;
-        this.clients = new BrokerClients(dialer, MAX_BACKOFF_MS, random);
+        this.peers = peers;
+        this.calls = new BrokerCalls(peers);
     }
 
-    /** Sends a part; false if the broker has no inter-broker listener. */
-    boolean send(BrokerRegistration broker, P part) {
-        HostPort address = broker.endpoint(listener).map(Endpoint::address).orElse(null);
+    /** Sends a part; false if the broker is not live or has no inter-broker listener. */
+    boolean send(int broker, P part) {
+        HostPort address = peers.addresses().apply(broker);
         if (address == null) {
             return false;
         }
-        queue(broker.id(), address).add(part);
+        queue(broker, address).add(part);
         return true;
     }
 
     private Queue queue(int broker, HostPort address) {
-        BrokerClient client = clients.of(broker, address);
+        BrokerClient client = calls.client(broker, address);
         return byBroker.compute(
                 broker, (id, known) -> known != null && known.client == client ? known : new Queue(client));
     }

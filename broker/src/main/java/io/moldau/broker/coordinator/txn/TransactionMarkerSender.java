@@ -1,10 +1,10 @@
 package io.moldau.broker.coordinator.txn;
 
+import io.moldau.broker.control.Peers;
 import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.PartitionMetadata;
 import io.moldau.broker.partition.TransactionMarker;
-import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.WriteTxnMarkersRequest;
@@ -16,7 +16,6 @@ import io.moldau.protocol.message.WriteTxnMarkersResponse.WritableTxnMarkerResul
 import io.moldau.protocol.message.WriteTxnMarkersResponse.WritableTxnMarkerTopicResult;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.transport.client.Call;
-import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.RpcCallback;
 import io.moldau.protocol.transport.client.RpcFailure;
 import java.util.ArrayList;
@@ -28,7 +27,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +43,7 @@ public final class TransactionMarkerSender implements TransactionMarkerChannel {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionMarkerSender.class);
 
     private final Supplier<MetadataImage> image;
-    private final Dialer dialer;
+    private final Peers peers;
     private final BatchedRequests<Write, WriteTxnMarkersResponse> requests;
     private List<Write> delayed = new ArrayList<>();
 
@@ -54,15 +52,11 @@ public final class TransactionMarkerSender implements TransactionMarkerChannel {
 
     private Loop.@Nullable Timer retry;
 
-    /**
-     * @param image the cluster as it is known now
-     * @param listener the inter-broker listener
-     */
-    public TransactionMarkerSender(
-            Supplier<MetadataImage> image, String listener, Dialer dialer, RandomGenerator random) {
+    /** @param image the cluster as it is known now */
+    public TransactionMarkerSender(Supplier<MetadataImage> image, Peers peers) {
         this.image = image;
-        this.dialer = dialer;
-        this.requests = new BatchedRequests<>(new Markers(), listener, dialer, random);
+        this.peers = peers;
+        this.requests = new BatchedRequests<>(new Markers(), peers);
     }
 
     /** A transaction whose markers are not all written. Compared by identity. */
@@ -100,7 +94,7 @@ public final class TransactionMarkerSender implements TransactionMarkerChannel {
             onComplete.run();
             return;
         }
-        dialer.loop().run(() -> {
+        peers.loop().run(() -> {
             PendingTransaction transaction = new PendingTransaction(marker, partitions, isObsolete, onComplete);
             partitions.forEach(partition -> send(new Write(transaction, partition)));
         });
@@ -118,8 +112,7 @@ public final class TransactionMarkerSender implements TransactionMarkerChannel {
             onWritten(write);
             return;
         }
-        BrokerRegistration leader = known == null ? null : now.brokers().get(known.leader());
-        if (leader == null || !requests.send(leader, write)) {
+        if (known == null || !requests.send(known.leader(), write)) {
             sendLater(write);
         }
     }
@@ -128,7 +121,7 @@ public final class TransactionMarkerSender implements TransactionMarkerChannel {
         delayed.add(write);
         waiting = delayed.size();
         if (retry == null) {
-            retry = dialer.loop().schedule(RETRY_MS, () -> {
+            retry = peers.loop().schedule(RETRY_MS, () -> {
                 retry = null;
                 List<Write> due = delayed;
                 delayed = new ArrayList<>();
@@ -167,8 +160,7 @@ public final class TransactionMarkerSender implements TransactionMarkerChannel {
             WriteTxnMarkersRequest request = new WriteTxnMarkersRequest(transactions.entrySet().stream()
                     .map(each -> entry(each.getKey().marker, each.getValue()))
                     .toList());
-            return Call.of(
-                    request, WriteTxnMarkersResponse.class, dialer.options().requestTimeoutMs(), callback);
+            return Call.of(request, WriteTxnMarkersResponse.class, peers.timeoutMs(), callback);
         }
 
         private static WritableTxnMarker entry(TransactionMarker marker, Map<String, List<Integer>> topics) {

@@ -1,5 +1,6 @@
 package io.moldau.broker.coordinator.txn;
 
+import io.moldau.broker.control.Peers;
 import io.moldau.broker.partition.TransactionCheck;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.protocol.api.ErrorCode;
@@ -14,7 +15,6 @@ import io.moldau.protocol.message.AddPartitionsToTxnResponse.AddPartitionsToTxnT
 import io.moldau.protocol.metrics.Distribution;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.transport.client.Call;
-import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.RpcCallback;
 import io.moldau.protocol.transport.client.RpcFailure;
 import java.util.ArrayList;
@@ -26,7 +26,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,7 +52,7 @@ public final class TransactionVerifier {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionVerifier.class);
 
     private final Function<String, @Nullable BrokerRegistration> coordinators;
-    private final Dialer dialer;
+    private final Peers peers;
     private final BooleanSupplier enabled;
     private final BatchedRequests<Verification, AddPartitionsToTxnResponse> requests;
     private final Distribution times = new Distribution();
@@ -61,20 +60,15 @@ public final class TransactionVerifier {
 
     /**
      * @param coordinators finds the coordinator of a transactional id, if there is one; called on the controller loop
-     * @param listener the inter-broker listener
      * @param enabled whether to ask at all ({@code transaction.partition.verification.enable}); if not, producers are
      *     trusted. Any thread
      */
     public TransactionVerifier(
-            Function<String, @Nullable BrokerRegistration> coordinators,
-            String listener,
-            Dialer dialer,
-            RandomGenerator random,
-            BooleanSupplier enabled) {
+            Function<String, @Nullable BrokerRegistration> coordinators, Peers peers, BooleanSupplier enabled) {
         this.coordinators = coordinators;
-        this.dialer = dialer;
+        this.peers = peers;
         this.enabled = enabled;
-        this.requests = new BatchedRequests<>(new AddPartitionsToTxnApi(), listener, dialer, random);
+        this.requests = new BatchedRequests<>(new AddPartitionsToTxnApi(), peers);
     }
 
     /**
@@ -136,15 +130,15 @@ public final class TransactionVerifier {
             callback.accept(ErrorCode.NONE);
             return;
         }
-        dialer.loop()
-                .run(() -> send(
-                        new Verification(transaction, partition, dialer.clock().nanos(), callback)));
+        peers.loop()
+                .run(() -> send(new Verification(
+                        transaction, partition, peers.dialer().clock().nanos(), callback)));
     }
 
     private void send(Verification verification) {
         BrokerRegistration coordinator =
                 coordinators.apply(verification.transaction().transactionalId());
-        if (coordinator == null || !requests.send(coordinator, verification)) {
+        if (coordinator == null || !requests.send(coordinator.id(), verification)) {
             verification.callback().accept(ErrorCode.NOT_ENOUGH_REPLICAS);
         }
     }
@@ -195,11 +189,7 @@ public final class TransactionVerifier {
                             .map(each -> entry(each.getKey(), each.getValue()))
                             .toList())
                     .build();
-            return Call.of(
-                            request,
-                            AddPartitionsToTxnResponse.class,
-                            dialer.options().requestTimeoutMs(),
-                            callback)
+            return Call.of(request, AddPartitionsToTxnResponse.class, peers.timeoutMs(), callback)
                     .withVersions(LOWEST_VERSION, request.apiKey().highestVersion());
         }
 
@@ -254,14 +244,14 @@ public final class TransactionVerifier {
         }
 
         private void answer(List<Verification> verifications, Function<Verification, ErrorCode> errorOf) {
-            long nowNs = dialer.clock().nanos();
+            long nowNs = peers.dialer().clock().nanos();
             for (Verification verification : verifications) {
                 ErrorCode answer = errorOf.apply(verification);
                 boolean addsPartitions = verification.transaction().addsPartitions();
                 if (answer == ErrorCode.CONCURRENT_TRANSACTIONS
                         && addsPartitions
                         && nowNs - verification.startNs() < MAX_RETRYING_NS) {
-                    Loop.Timer unused = dialer.loop().schedule(RETRY_MS, () -> send(verification));
+                    Loop.Timer unused = peers.loop().schedule(RETRY_MS, () -> send(verification));
                     continue;
                 }
                 ErrorCode error = forProducer(answer, addsPartitions);

@@ -1,8 +1,9 @@
 package io.moldau.broker.inspect.relations;
 
+import io.moldau.broker.control.BrokerCalls;
+import io.moldau.broker.control.Peers;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.snapshot.Source;
-import io.moldau.config.HostPort;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.FetchRelationsRequest;
 import io.moldau.protocol.message.FetchRelationsRequest.WantedRelation;
@@ -12,10 +13,6 @@ import io.moldau.protocol.relations.RowCodec;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Gather;
 import io.moldau.protocol.runtime.Loop;
-import io.moldau.protocol.transport.client.BrokerClients;
-import io.moldau.protocol.transport.client.Call;
-import io.moldau.protocol.transport.client.Dialer;
-import io.moldau.protocol.transport.client.RpcCallback;
 import io.moldau.protocol.transport.client.RpcFailure;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +22,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 
 /** Gathers relations from this broker and, on the inter-broker listener, from the others. On the controller loop. */
 public final class ClusterGatherer implements Gatherer {
@@ -34,10 +30,9 @@ public final class ClusterGatherer implements Gatherer {
     private final Catalog catalog;
     private final LocalFragments local;
     private final Supplier<MetadataImage> metadata;
-    private final Dialer dialer;
-    private final String listener;
+    private final Peers peers;
     private final Background background;
-    private final BrokerClients clients;
+    private final BrokerCalls calls;
 
     /** The image from which {@link #brokers} was computed. */
     private MetadataImage image = MetadataImage.EMPTY;
@@ -45,32 +40,29 @@ public final class ClusterGatherer implements Gatherer {
     /** This broker, the live brokers, and those that have a replica. */
     private final Set<Integer> brokers = new TreeSet<>();
 
-    /** @param listener the inter-broker listener */
+    /** Opens no connection. */
     public ClusterGatherer(
             Catalog catalog,
             LocalFragments local,
             Supplier<MetadataImage> metadata,
-            Dialer dialer,
-            String listener,
-            Background background,
-            RandomGenerator random) {
+            Peers peers,
+            Background background) {
         this.catalog = catalog;
         this.local = local;
         this.metadata = metadata;
-        this.dialer = dialer;
-        this.listener = listener;
+        this.peers = peers;
         this.background = background;
-        this.clients = new BrokerClients(dialer, MAX_BACKOFF_MS, random);
+        this.calls = new BrokerCalls(peers, MAX_BACKOFF_MS);
         brokers.add(local.brokerId());
     }
 
     @Override
     public void gather(List<Relation> relations, int timeoutMs, Consumer<Gathered> done) {
-        dialer.loop().execute(() -> {
+        peers.loop().execute(() -> {
             refresh();
             Map<Integer, List<WantedRelation>> wanted = byBroker(relations);
             Gather.<Map.Entry<Integer, List<WantedRelation>>, List<Fragment>>each(
-                    dialer.loop(),
+                    peers.loop(),
                     List.copyOf(wanted.entrySet()),
                     (each, fetched) -> new Fetch(
                                     each.getKey(),
@@ -110,7 +102,7 @@ public final class ClusterGatherer implements Gatherer {
     }
 
     /** The request to one broker. Its response or its timeout ends it, whichever comes first. */
-    private final class Fetch implements RpcCallback<FetchRelationsResponse> {
+    private final class Fetch {
         private final int broker;
         private final FetchRelationsRequest request;
         private final Consumer<List<Fragment>> done;
@@ -124,26 +116,25 @@ public final class ClusterGatherer implements Gatherer {
         }
 
         void begin(int timeoutMs) {
-            timeout = dialer.loop().schedule(timeoutMs, () -> fail("it did not answer within " + timeoutMs + " ms"));
+            timeout = peers.loop().schedule(timeoutMs, () -> fail("it did not answer within " + timeoutMs + " ms"));
             if (broker == local.brokerId()) {
                 local.capture(request, this::end);
                 return;
             }
-            HostPort address = image.address(broker, listener);
-            if (address == null) {
-                fail("it is not live");
-                return;
-            }
-            int requestTimeoutMs = dialer.options().requestTimeoutMs();
-            clients.of(broker, address).send(Call.of(request, FetchRelationsResponse.class, requestTimeoutMs, this));
+            calls.send(
+                    broker,
+                    request,
+                    FetchRelationsResponse.class,
+                    peers.timeoutMs(),
+                    this::onResponse,
+                    this::onFailure);
         }
 
-        @Override
-        public void onResponse(FetchRelationsResponse response, int version) {
+        private void onResponse(FetchRelationsResponse response) {
             if (response.errorCode() != ErrorCode.NONE.code()) {
                 fail("it answered " + ErrorCode.of(response.errorCode()));
             } else if (!ended) {
-                background.run(() -> decode(response), dialer.loop(), (fragments, error) -> {
+                background.run(() -> decode(response), peers.loop(), (fragments, error) -> {
                     if (fragments == null) {
                         fail(LocalFragments.reason(error));
                     } else {
@@ -160,8 +151,7 @@ public final class ClusterGatherer implements Gatherer {
                     .toList();
         }
 
-        @Override
-        public void onFailure(RpcFailure failure) {
+        private void onFailure(RpcFailure failure) {
             fail(
                     failure.kind() == RpcFailure.Kind.UNSUPPORTED_VERSION
                             ? "it has no relations: it runs Apache Kafka or an older Moldau"

@@ -1,32 +1,28 @@
 package io.moldau.broker.inspect.rules;
 
+import io.moldau.broker.control.Peers;
 import io.moldau.broker.inspect.relations.Catalog;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.config.RulesConfig;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Loop;
-import io.moldau.protocol.transport.client.Dialer;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 
 /**
  * What the parts of this package share.
  *
- * @param dialer for connections to other brokers; its loop is the controller loop
- * @param listener the inter-broker listener
+ * @param peers for connections to other brokers; its loop is the controller loop
  */
 public record RuleContext(
         int brokerId,
         Supplier<RulesConfig> configs,
         Catalog catalog,
         Supplier<MetadataImage> metadata,
-        Dialer dialer,
-        String listener,
+        Peers peers,
         Background background,
         Background jobThreads,
-        RandomGenerator random,
         long heapBytes) {
     /** Up to this size of the cluster, samples have the configured interval. */
     private static final int PARTITIONS_PER_INTERVAL = 5_000;
@@ -51,10 +47,10 @@ public record RuleContext(
     }
 
     Loop loop() {
-        return dialer.loop();
+        return peers.loop();
     }
 
     long nowMs() {
-        return dialer.clock().monotonicMs();
+        return peers.dialer().clock().monotonicMs();
     }
 }

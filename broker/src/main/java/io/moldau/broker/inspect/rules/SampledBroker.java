@@ -1,13 +1,11 @@
 package io.moldau.broker.inspect.rules;
 
+import io.moldau.broker.control.BrokerCalls;
 import io.moldau.config.HostPort;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.FetchChangesRequest;
 import io.moldau.protocol.message.FetchChangesRequest.SampledRelation;
 import io.moldau.protocol.message.FetchChangesResponse;
-import io.moldau.protocol.transport.client.BrokerClients;
-import io.moldau.protocol.transport.client.Call;
-import io.moldau.protocol.transport.client.RpcCallback;
 import io.moldau.protocol.transport.client.RpcFailure;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +13,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The controller's requests for the changes of one broker, one at a time. Owned by the controller loop. */
-final class SampledBroker implements RpcCallback<FetchChangesResponse> {
+final class SampledBroker {
     /**
      * What a broker contributes to a sample.
      *
@@ -32,7 +30,7 @@ final class SampledBroker implements RpcCallback<FetchChangesResponse> {
     private final RuleContext context;
     private final LocalChanges local;
     private final List<FetchChangesResponse> responses = new ArrayList<>();
-    private final BrokerClients clients;
+    private final BrokerCalls calls;
     private long baseSampleId;
     private @Nullable FetchChangesRequest inFlight;
     private @Nullable String absence;
@@ -44,7 +42,7 @@ final class SampledBroker implements RpcCallback<FetchChangesResponse> {
         this.id = id;
         this.context = context;
         this.local = local;
-        this.clients = new BrokerClients(context.dialer(), MAX_BACKOFF_MS, context.random());
+        this.calls = new BrokerCalls(context.peers(), MAX_BACKOFF_MS);
     }
 
     /**
@@ -54,7 +52,7 @@ final class SampledBroker implements RpcCallback<FetchChangesResponse> {
      *     broker that hangs does not delay every sample
      */
     void request(List<SampledRelation> relations, long maxBytes, Runnable done) {
-        HostPort address = context.metadata().get().address(id, context.listener());
+        HostPort address = context.peers().addresses().apply(id);
         absence = address == null ? "it is not live" : LATE;
         if (address == null) {
             close();
@@ -64,23 +62,18 @@ final class SampledBroker implements RpcCallback<FetchChangesResponse> {
             return;
         }
         FetchChangesRequest request =
-                new FetchChangesRequest(context.random().nextLong(), baseSampleId, relations, maxBytes);
+                new FetchChangesRequest(context.peers().random().nextLong(), baseSampleId, relations, maxBytes);
         inFlight = request;
         awaited = done;
         if (id == context.brokerId()) {
-            local.fetch(request, response -> onResponse(response, 0));
+            local.fetch(request, this::onResponse);
         } else {
-            clients.of(id, address)
-                    .send(Call.of(
-                            request,
-                            FetchChangesResponse.class,
-                            context.dialer().options().requestTimeoutMs(),
-                            this));
+            int timeoutMs = context.peers().timeoutMs();
+            calls.send(id, request, FetchChangesResponse.class, timeoutMs, this::onResponse, this::onFailure);
         }
     }
 
-    @Override
-    public void onResponse(FetchChangesResponse response, int version) {
+    private void onResponse(FetchChangesResponse response) {
         if (response.errorCode() != ErrorCode.NONE.code()) {
             end("it answered " + ErrorCode.of(response.errorCode()));
             return;
@@ -90,8 +83,7 @@ final class SampledBroker implements RpcCallback<FetchChangesResponse> {
         end(null);
     }
 
-    @Override
-    public void onFailure(RpcFailure failure) {
+    private void onFailure(RpcFailure failure) {
         end(
                 failure.kind() == RpcFailure.Kind.UNSUPPORTED_VERSION
                         ? "it runs Apache Kafka or an older Moldau"
@@ -116,6 +108,6 @@ final class SampledBroker implements RpcCallback<FetchChangesResponse> {
 
     /** Closes the connection; the next request opens another. */
     void close() {
-        clients.closeAll();
+        calls.disconnect();
     }
 }

@@ -58,7 +58,7 @@ final class Sampler {
                         config.maxTimeMs(),
                         config.maxRows(),
                         context.heapBytes() / DERIVED_HEAP_DIVISOR,
-                        context.dialer().clock()::nanos,
+                        context.peers().dialer().clock()::nanos,
                         Set.of(RuleSet.INVARIANTS)));
         Map<String, Source<?>> sources = context.catalog().sources();
         for (Signature input : rules.program().inputs()) {

@@ -61,7 +61,7 @@ final class Audit {
     Audit(Auditor auditor, AuditPorts ports, Plan plan, Runnable onEnd) {
         this.auditor = auditor;
         this.ports = ports;
-        this.loop = ports.dialer().loop();
+        this.loop = ports.peers().loop();
         this.plan = plan;
         this.onEnd = onEnd;
         this.job = ports.jobs().start(JobKind.AUDIT, plan.description(), loop, Cancellation.by(() -> cancelled = true));
@@ -91,7 +91,7 @@ final class Audit {
                     List<Target> targets =
                             new ArrayList<>(found.stream().flatMap(List::stream).toList());
                     // A broker that restarts before each audit ends must not always read the same replicas.
-                    Collections.rotate(targets, ports.random().nextInt());
+                    Collections.rotate(targets, ports.peers().random().nextInt());
                     for (Target target : targets) {
                         covered.add(target.log().partition());
                         waiting.put(target, job.addTask(target.log().partition().toString(), target.bytes()));

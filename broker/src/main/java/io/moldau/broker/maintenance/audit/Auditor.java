@@ -51,9 +51,10 @@ public final class Auditor {
     public Auditor(AuditConfig config, AuditPorts ports) {
         this.config = config;
         this.ports = ports;
-        this.loop = ports.dialer().loop();
+        this.loop = ports.peers().loop();
         this.repairThrottle = new CleanerThrottle(
-                (double) config.repairBytesPerSecond(), ports.dialer().clock().nanos());
+                (double) config.repairBytesPerSecond(),
+                ports.peers().dialer().clock().nanos());
         this.repairs = new RepairQueue(loop, this::auditSuspected);
         if (config.intervalMs() > 0) {
             loop.schedule(Math.min(config.intervalMs(), FIRST_AUDIT_MS), this::auditPeriodically);
@@ -151,7 +152,7 @@ public final class Auditor {
 
     private void auditPeriodically() {
         var throttle = new CleanerThrottle(
-                (double) config.bytesPerSecond(), ports.dialer().clock().nanos());
+                (double) config.bytesPerSecond(), ports.peers().dialer().clock().nanos());
         start(
                 new Audit.Plan("all partitions, periodic", log -> OffsetRange.ALL, throttle, false),
                 () -> loop.schedule(config.intervalMs(), this::auditPeriodically));

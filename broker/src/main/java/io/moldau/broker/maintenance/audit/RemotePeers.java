@@ -1,16 +1,12 @@
 package io.moldau.broker.maintenance.audit;
 
+import io.moldau.broker.control.BrokerCalls;
 import io.moldau.broker.metadata.PartitionMetadata;
-import io.moldau.config.HostPort;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ReadReplicaRequest;
 import io.moldau.protocol.message.ReadReplicaResponse;
 import io.moldau.protocol.runtime.Loop;
-import io.moldau.protocol.transport.client.BrokerClients;
-import io.moldau.protocol.transport.client.Call;
-import io.moldau.protocol.transport.client.Dialer;
-import io.moldau.protocol.transport.client.RpcCallback;
 import io.moldau.protocol.transport.client.RpcFailure;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,22 +14,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** {@link ReplicaPeers} over the inter-broker listener, with connections of their own. Owned by the dialer's loop. */
+/** {@link ReplicaPeers} over the inter-broker listener, with connections of their own. Owned by one loop. */
 final class RemotePeers implements ReplicaPeers {
     private static final int TIMEOUT_MS = 30_000;
-    private static final int MAX_BACKOFF_MS = 1_000;
 
     private final AuditPorts ports;
-    private final BrokerClients clients;
+    private final BrokerCalls calls;
 
     RemotePeers(AuditPorts ports, Loop loop) {
         this.ports = ports;
-        Dialer dialer = new Dialer(
-                ports.dialer().transport(),
-                ports.dialer().clock(),
-                loop,
-                ports.dialer().options());
-        this.clients = new BrokerClients(dialer, MAX_BACKOFF_MS, ports.random());
+        this.calls = new BrokerCalls(ports.peers().on(loop));
     }
 
     /** Each replica begins with the one after it: so the comparisons connect all replicas, and load them evenly. */
@@ -61,27 +51,23 @@ final class RemotePeers implements ReplicaPeers {
 
     @Override
     public CompletableFuture<ReadReplicaResponse> send(int broker, ReadReplicaRequest request) {
-        HostPort address = ports.addresses().apply(broker);
-        if (address == null) {
-            return CompletableFuture.failedFuture(new ReadFailure(ErrorCode.BROKER_NOT_AVAILABLE, "it is not live"));
-        }
         var answered = new CompletableFuture<ReadReplicaResponse>();
-        clients.of(broker, address).send(Call.of(request, ReadReplicaResponse.class, TIMEOUT_MS, new RpcCallback<>() {
-            @Override
-            public void onResponse(ReadReplicaResponse response, int version) {
-                answered.complete(response);
-            }
-
-            @Override
-            public void onFailure(RpcFailure failure) {
-                answered.completeExceptionally(
-                        failure.kind() == RpcFailure.Kind.UNSUPPORTED_VERSION
-                                ? new ReadFailure(
-                                        ErrorCode.UNSUPPORTED_VERSION,
-                                        "it takes no part in audits, like every Kafka broker")
-                                : new ReadFailure(ErrorCode.NETWORK_EXCEPTION, failure.toString()));
-            }
-        }));
+        calls.send(
+                broker,
+                request,
+                ReadReplicaResponse.class,
+                TIMEOUT_MS,
+                answered::complete,
+                failure -> answered.completeExceptionally(unanswered(failure)));
         return answered;
+    }
+
+    private static ReadFailure unanswered(RpcFailure failure) {
+        if (failure.equals(BrokerCalls.NOT_LIVE)) {
+            return new ReadFailure(ErrorCode.BROKER_NOT_AVAILABLE, failure.message());
+        }
+        return failure.kind() == RpcFailure.Kind.UNSUPPORTED_VERSION
+                ? new ReadFailure(ErrorCode.UNSUPPORTED_VERSION, "it takes no part in audits, like every Kafka broker")
+                : new ReadFailure(ErrorCode.NETWORK_EXCEPTION, failure.toString());
     }
 }

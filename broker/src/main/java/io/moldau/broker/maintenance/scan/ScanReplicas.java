@@ -1,8 +1,8 @@
 package io.moldau.broker.maintenance.scan;
 
+import io.moldau.broker.control.BrokerCalls;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.PartitionMetadata;
-import io.moldau.config.HostPort;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
@@ -13,12 +13,7 @@ import io.moldau.protocol.message.ScanStepRequest;
 import io.moldau.protocol.message.ScanStepResponse;
 import io.moldau.protocol.runtime.Lifetime;
 import io.moldau.protocol.runtime.Loop;
-import io.moldau.protocol.transport.client.BrokerClients;
-import io.moldau.protocol.transport.client.Call;
-import io.moldau.protocol.transport.client.Dialer;
-import io.moldau.protocol.transport.client.RpcCallback;
 import io.moldau.protocol.transport.client.RpcFailure;
-import io.moldau.protocol.transport.client.RpcOptions;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -45,7 +40,7 @@ final class ScanReplicas {
     private final Loop loop;
     private final String topic;
     private final Lifetime lifetime = new Lifetime();
-    private final BrokerClients clients;
+    private final BrokerCalls calls;
 
     /** Brokers without the APIs of scans, such as Apache Kafka. */
     private final Set<Integer> unsupported = new HashSet<>();
@@ -55,7 +50,9 @@ final class ScanReplicas {
         this.loop = loop;
         this.context = context;
         this.topic = topic;
-        this.clients = new BrokerClients(withShortHandshakes(context.dialer()), RETRY_MS, context.random());
+        int maxInFlight = context.peers().dialer().options().maxInFlight();
+        // A broker that hangs in the handshake must fail its calls well before a partition counts as unavailable.
+        this.calls = new BrokerCalls(context.peers().withLimits(REQUEST_TIMEOUT_MS, maxInFlight), RETRY_MS);
     }
 
     /**
@@ -125,38 +122,13 @@ final class ScanReplicas {
 
     private <R extends ApiMessage> void send(
             int broker, ApiMessage request, Class<R> type, Function<ApiException, R> failure, Consumer<R> done) {
-        HostPort address = context.metadata().get().address(broker, context.listener());
-        if (address == null) {
-            done.accept(failure.apply(new ApiException(ErrorCode.NETWORK_EXCEPTION, "its address is unknown")));
-            return;
-        }
-        clients.of(broker, address).send(Call.of(request, type, REQUEST_TIMEOUT_MS, new RpcCallback<>() {
-            @Override
-            public void onResponse(R response, int version) {
-                done.accept(response);
+        calls.send(broker, request, type, REQUEST_TIMEOUT_MS, done, cause -> {
+            if (cause.kind() == RpcFailure.Kind.UNSUPPORTED_VERSION) {
+                unsupported.add(broker);
             }
-
-            @Override
-            public void onFailure(RpcFailure cause) {
-                if (cause.kind() == RpcFailure.Kind.UNSUPPORTED_VERSION) {
-                    unsupported.add(broker);
-                }
-                done.accept(failure.apply(new ApiException(ErrorCode.NETWORK_EXCEPTION, cause.toString())));
-            }
-        }));
-    }
-
-    private static Dialer withShortHandshakes(Dialer shared) {
-        RpcOptions usual = shared.options();
-        // A broker that hangs in the handshake must fail its calls well before a partition counts as unavailable.
-        RpcOptions options = new RpcOptions(
-                usual.clientId(),
-                usual.dialTimeoutMs(),
-                REQUEST_TIMEOUT_MS,
-                usual.maxInFlight(),
-                usual.connection(),
-                usual.security());
-        return new Dialer(shared.transport(), shared.clock(), shared.loop(), options);
+            String reason = cause.equals(BrokerCalls.NOT_LIVE) ? "its address is unknown" : cause.toString();
+            done.accept(failure.apply(new ApiException(ErrorCode.NETWORK_EXCEPTION, reason)));
+        });
     }
 
     /** Runs a task after {@link #RETRY_MS}, unless the scan has ended by then. */
@@ -166,6 +138,6 @@ final class ScanReplicas {
 
     void close() {
         lifetime.end();
-        clients.closeAll();
+        calls.disconnect();
     }
 }

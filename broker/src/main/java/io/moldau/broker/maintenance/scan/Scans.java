@@ -60,7 +60,7 @@ public final class Scans {
                     ErrorCode.THROTTLING_QUOTA_EXCEEDED,
                     "broker " + context.brokerId() + " runs as many scans as its memory allows: see moldau job list");
         }
-        long id = context.random().nextLong(NEW_SCAN + 1, Long.MAX_VALUE);
+        long id = context.peers().random().nextLong(NEW_SCAN + 1, Long.MAX_VALUE);
         Scan scan = new Scan(context, id, request, client, error -> onEnded(id, error));
         running.put(id, scan);
         return scan.start();

@@ -1,43 +1,35 @@
 package io.moldau.broker.tier.recall;
 
+import io.moldau.broker.control.BrokerCalls;
+import io.moldau.broker.control.Peers;
 import io.moldau.broker.log.LeaderEpochs;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.Role;
 import io.moldau.broker.tier.TieredReplica;
-import io.moldau.config.HostPort;
 import io.moldau.config.TopicTiering;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.CheckRecallRequest;
 import io.moldau.protocol.message.CheckRecallResponse;
 import io.moldau.protocol.runtime.Loop;
-import io.moldau.protocol.transport.client.BrokerClients;
-import io.moldau.protocol.transport.client.Call;
-import io.moldau.protocol.transport.client.Dialer;
-import io.moldau.protocol.transport.client.RpcCallback;
 import io.moldau.protocol.transport.client.RpcFailure;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Asks a replica whether it can do without the bucket, and gives that answer. Any thread may ask. */
 public final class RecallChecks {
 
     private static final int TIMEOUT_MS = 10_000;
-    private static final int MAX_BACKOFF_MS = 1_000;
 
     private final Loop loop;
-    private final BrokerClients clients;
-    private final IntFunction<@Nullable HostPort> addresses;
+    private final BrokerCalls calls;
 
-    /** Takes the inter-broker address of each live broker; the dialer's loop owns the connections. */
-    public RecallChecks(Dialer dialer, IntFunction<@Nullable HostPort> addresses, RandomGenerator random) {
-        this.loop = dialer.loop();
-        this.clients = new BrokerClients(dialer, MAX_BACKOFF_MS, random);
-        this.addresses = addresses;
+    /** The loop of {@code peers} owns the connections. */
+    public RecallChecks(Peers peers) {
+        this.loop = peers.loop();
+        this.calls = new BrokerCalls(peers);
     }
 
     /**
@@ -66,22 +58,19 @@ public final class RecallChecks {
     }
 
     private void send(int broker, CheckRecallRequest request, Consumer<CheckRecallResponse> done) {
-        HostPort address = addresses.apply(broker);
-        if (address == null) {
-            done.accept(refusal(ErrorCode.BROKER_NOT_AVAILABLE, "it is not live"));
-            return;
-        }
-        clients.of(broker, address).send(Call.of(request, CheckRecallResponse.class, TIMEOUT_MS, new RpcCallback<>() {
-            @Override
-            public void onResponse(CheckRecallResponse response, int version) {
-                done.accept(response);
-            }
+        calls.send(
+                broker,
+                request,
+                CheckRecallResponse.class,
+                TIMEOUT_MS,
+                done,
+                failure -> done.accept(unanswered(failure)));
+    }
 
-            @Override
-            public void onFailure(RpcFailure failure) {
-                done.accept(refusal(ErrorCode.NETWORK_EXCEPTION, "it does not answer: " + failure.kind()));
-            }
-        }));
+    private static CheckRecallResponse unanswered(RpcFailure failure) {
+        return failure.equals(BrokerCalls.NOT_LIVE)
+                ? refusal(ErrorCode.BROKER_NOT_AVAILABLE, failure.message())
+                : refusal(ErrorCode.NETWORK_EXCEPTION, "it does not answer: " + failure.kind());
     }
 
     /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.ServedHandlers;
 import io.moldau.broker.api.ServedHandlers.Answer;
+import io.moldau.broker.control.Peers;
 import io.moldau.broker.coordinator.txn.NoCoordinator;
 import io.moldau.broker.coordinator.txn.TransactionVerifier;
 import io.moldau.broker.log.Batches;
@@ -122,7 +123,7 @@ class ProduceHandlerTest {
                 broker.controllerLoop,
                 new RpcOptions("1", 1_000, 1_000, 5, ConnectionOptions.defaults()));
         return new TransactionVerifier(
-                id -> coordinator, endpoint.listener(), dialer, new SplittableRandom(1), () -> true);
+                id -> coordinator, new Peers(dialer, id -> endpoint.address(), new SplittableRandom(1)), () -> true);
     }
 
     @Test

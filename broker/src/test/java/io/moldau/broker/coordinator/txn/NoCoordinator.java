@@ -1,5 +1,6 @@
 package io.moldau.broker.coordinator.txn;
 
+import io.moldau.broker.control.Peers;
 import io.moldau.protocol.transport.ConnectionOptions;
 import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.RpcOptions;
@@ -14,7 +15,8 @@ public final class NoCoordinator {
 
     /** For handlers whose tests have no transactions. */
     public static TransactionVerifier verifier() {
-        return new TransactionVerifier(id -> null, "PLAINTEXT", dialer(), new SplittableRandom(1), () -> true);
+        return new TransactionVerifier(
+                id -> null, new Peers(dialer(), id -> null, new SplittableRandom(1)), () -> true);
     }
 
     private static Dialer dialer() {

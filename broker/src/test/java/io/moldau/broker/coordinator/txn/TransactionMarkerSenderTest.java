@@ -2,6 +2,7 @@ package io.moldau.broker.coordinator.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.control.Peers;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.partition.TransactionMarker;
@@ -50,13 +51,14 @@ class TransactionMarkerSenderTest {
     private boolean hasMetadata = true;
     private final TransactionMarkerSender sender = new TransactionMarkerSender(
             () -> hasMetadata ? metadata.image() : MetadataImage.EMPTY,
-            "PLAINTEXT",
-            new Dialer(
-                    transport,
-                    scheduler.clock(),
-                    controllerLoop,
-                    new RpcOptions("1", TIMEOUT_MS, TIMEOUT_MS, 5, ConnectionOptions.defaults())),
-            new SplittableRandom(1));
+            new Peers(
+                    new Dialer(
+                            transport,
+                            scheduler.clock(),
+                            controllerLoop,
+                            new RpcOptions("1", TIMEOUT_MS, TIMEOUT_MS, 5, ConnectionOptions.defaults())),
+                    id -> metadata.image().address(id, "PLAINTEXT"),
+                    new SplittableRandom(1)));
 
     @BeforeEach
     void start() {

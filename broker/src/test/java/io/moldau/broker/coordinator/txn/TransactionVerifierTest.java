@@ -2,7 +2,9 @@ package io.moldau.broker.coordinator.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.control.Peers;
 import io.moldau.config.Endpoint;
+import io.moldau.config.HostPort;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.protocol.api.ApiKey;
@@ -42,13 +44,14 @@ class TransactionVerifierTest {
             null);
     private final TransactionVerifier verifier = new TransactionVerifier(
             id -> known,
-            "PLAINTEXT",
-            new Dialer(
-                    transport,
-                    scheduler.clock(),
-                    scheduler.loop("home"),
-                    new RpcOptions("1", TIMEOUT_MS, TIMEOUT_MS, 5, ConnectionOptions.defaults())),
-            new SplittableRandom(1),
+            new Peers(
+                    new Dialer(
+                            transport,
+                            scheduler.clock(),
+                            scheduler.loop("home"),
+                            new RpcOptions("1", TIMEOUT_MS, TIMEOUT_MS, 5, ConnectionOptions.defaults())),
+                    id -> id == 2 ? new HostPort("localhost", coordinator.port()) : null,
+                    new SplittableRandom(1)),
             () -> true);
 
     private void verify(String transactionalId, int epoch, TopicPartition partition) {
