@@ -19,31 +19,18 @@ import io.moldau.broker.api.group.OffsetFetchHandler;
 import io.moldau.broker.api.group.SyncGroupHandler;
 import io.moldau.broker.api.group.TxnOffsetCommitHandler;
 import io.moldau.broker.api.group.ZkOffsets;
-import io.moldau.broker.api.share.AlterShareGroupOffsetsHandler;
-import io.moldau.broker.api.share.CoordinatorChannel;
-import io.moldau.broker.api.share.DeleteShareGroupOffsetsHandler;
-import io.moldau.broker.api.share.DescribeShareGroupOffsetsHandler;
-import io.moldau.broker.api.share.KeepShareStatesHandler;
-import io.moldau.broker.api.share.ListShareEndsHandler;
-import io.moldau.broker.api.share.ShareEnds;
-import io.moldau.broker.api.share.ShareGroupDescribeHandler;
-import io.moldau.broker.api.share.ShareGroupHeartbeatHandler;
 import io.moldau.broker.api.topics.AutoCreation;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
 import io.moldau.broker.coordinator.group.GroupShard;
 import io.moldau.broker.coordinator.group.consumer.ConsumerPorts;
-import io.moldau.broker.coordinator.group.share.ShareGroupPorts;
-import io.moldau.broker.coordinator.sharestate.ShareStateStore;
 import io.moldau.broker.metadata.DeletedTopics;
 import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.metrics.CoordinatorMetrics;
 import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.partition.Partitions;
-import io.moldau.broker.share.state.BatchingStateStore;
 import io.moldau.broker.snapshot.CoordinatorRelations;
 import io.moldau.broker.snapshot.Source;
-import io.moldau.protocol.runtime.Loop;
 import java.util.List;
 
 /** The part of a broker's graph that coordinates groups and keeps their offsets. */
@@ -71,14 +58,9 @@ final class GroupGraph implements Part {
                 broker.configs().groups()::of,
                 broker.config().settings().getInt("moldau.group.consumer.disconnect.timeout.ms"),
                 ports.jobThreads());
-        ShareGroupPorts shares = new ShareGroupPorts(
-                broker::image, features::inForce, broker.configs().groups()::share, consumers.disconnectTimeoutMs());
-        this.kind = new GroupCoordinatorKind(broker.config().groups(), consumers, shares, ports.clock(), ports::random);
+        this.kind = new GroupCoordinatorKind(broker.config().groups(), consumers, ports.clock(), ports::random);
         this.shards = new Coordinators<>(kind, broker.config().coordinator(), ports.partitionLoops(), ports.clock());
-        features.listen(() -> shards.runOnAll(shard -> {
-            shard.consumer().tidy();
-            shard.shareGroups().tidy();
-        }));
+        features.listen(() -> shards.runOnAll(GroupShard::tidy));
         broker.metadata().listenToDeletions(topics -> shards.runOnAll(shard -> shard.topicsDeleted(topics)));
         new DeletedTopics(broker.id(), ports.store(), broker.loop(), ports.clock(), deleted -> {
                     kind.onDeletedTopics(deleted);
@@ -104,26 +86,21 @@ final class GroupGraph implements Part {
                 new DescribeGroupsHandler(calls),
                 new ConsumerGroupHeartbeatHandler(calls, consumers),
                 new ConsumerGroupDescribeHandler(calls, consumers),
-                new ShareGroupHeartbeatHandler(calls, shares),
-                new ShareGroupDescribeHandler(calls, shares),
-                new DescribeShareGroupOffsetsHandler(calls, shares, new ShareEnds(broker::image, broker.peers())),
-                new AlterShareGroupOffsetsHandler(calls, shares),
-                new DeleteShareGroupOffsetsHandler(calls, shares),
-                new KeepShareStatesHandler(calls, lookup),
-                new ListShareEndsHandler(partitions),
                 new ListGroupsHandler(shards),
                 new DeleteGroupsHandler(calls),
                 new DescribeCoordinatorsHandler(shards));
     }
 
-    /** A new store for the share partitions of one loop. It opens no connection until it is used. */
-    ShareStateStore shareStates(Loop loop) {
-        BrokerPorts ports = broker.ports();
-        return new BatchingStateStore(
-                new CoordinatorChannel(broker.id(), calls, lookup, broker.peers(), loop),
-                loop,
-                ports.clock(),
-                ports.random());
+    GroupCoordinatorKind kind() {
+        return kind;
+    }
+
+    GroupCalls calls() {
+        return calls;
+    }
+
+    GroupCoordinatorLookup lookup() {
+        return lookup;
     }
 
     Coordinators<GroupShard> shards() {

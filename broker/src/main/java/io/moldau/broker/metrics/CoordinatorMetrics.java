@@ -25,18 +25,18 @@ public record CoordinatorMetrics(MetricTable table) {
         groups.gauge("NumGroups", () -> table.snapshot().groups().groups());
         groups.gauge("NumOffsets", () -> table.snapshot().groups().offsets());
         for (String state : List.of("PreparingRebalance", "CompletingRebalance", "Stable", "Empty", "Dead")) {
-            groups.gauge("NumGroups" + state, () -> table.snapshot().groups().inState(state));
+            groups.gauge("NumGroups" + state, () -> table.snapshot().groups().inState("classic", state));
         }
         MetricGroup coordinator = table.server("group-coordinator-metrics");
         count(coordinator, "group-count", GroupCounts::groups, "protocol", "classic");
-        count(coordinator, "group-count", GroupCounts::consumerGroups, "protocol", "consumer");
-        count(coordinator, "group-count", GroupCounts::shareGroups, "protocol", "share");
+        count(coordinator, "group-count", all -> all.ofType("consumer"), "protocol", "consumer");
+        count(coordinator, "group-count", all -> all.ofType("share"), "protocol", "share");
         for (String state : List.of("Empty", "Assigning", "Reconciling", "Stable", "Dead")) {
             Attributes inState = new Attributes(table.clock()).value("consumer-group-count", () ->
-                    (long) table.snapshot().groups().consumerByState().getOrDefault(state, 0));
+                    (long) table.snapshot().groups().inState("consumer", state));
             if (!state.equals("Assigning") && !state.equals("Reconciling")) {
                 inState.value("share-group-count", () ->
-                        (long) table.snapshot().groups().shareByState().getOrDefault(state, 0));
+                        (long) table.snapshot().groups().inState("share", state));
             }
             coordinator.attributes(inState, "state", state);
         }

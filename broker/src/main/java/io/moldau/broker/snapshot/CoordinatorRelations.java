@@ -8,10 +8,7 @@ import io.moldau.broker.coordinator.group.AwaitedMember;
 import io.moldau.broker.coordinator.group.GroupOffset;
 import io.moldau.broker.coordinator.group.GroupShard;
 import io.moldau.broker.coordinator.group.GroupStatus;
-import io.moldau.broker.coordinator.group.record.StoredShareState;
-import io.moldau.broker.coordinator.group.share.ShareGroups;
-import io.moldau.broker.coordinator.sharestate.SharePartitionKey;
-import io.moldau.broker.coordinator.sharestate.ShareState;
+import io.moldau.broker.coordinator.group.record.StoredGroups;
 import io.moldau.broker.coordinator.txn.TransactionCoordinator;
 import io.moldau.broker.coordinator.txn.TransactionCoordinator.Listed;
 import io.moldau.broker.metadata.FinalizedFeatures;
@@ -28,7 +25,6 @@ import io.moldau.protocol.relations.MemberRow;
 import io.moldau.protocol.relations.View;
 import io.moldau.protocol.runtime.Loop;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -39,7 +35,8 @@ import java.util.stream.Stream;
  * @param loop the controller loop
  */
 public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
-    private record AssignmentRow(MemberRow member, int generation, TopicPartition partition) {}
+    /** A partition of a member, in a generation or an epoch of its group. */
+    public record AssignmentRow(MemberRow member, int generation, TopicPartition partition) {}
 
     private record SubscriptionRow(MemberRow member, String topic) {}
 
@@ -52,9 +49,7 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
                 described(groups, subscriptions(), CoordinatorRelations::subscriptionsOf),
                 // The rules sample it, and need no second description of all groups for that.
                 new Source<>(awaitedMembers(), Scope.EACH_BROKER, () -> collect(groups, GroupShard::awaitedMembers)),
-                new Source<>(offsets(), Scope.EACH_BROKER, () -> collect(groups, GroupShard::allOffsets)),
-                described(groups, shareAssignments(), CoordinatorRelations::shareAssignmentsOf),
-                new Source<>(shareOffsets(), Scope.EACH_BROKER, () -> collect(groups, GroupShard::allShareStates)));
+                new Source<>(offsets(), Scope.EACH_BROKER, () -> collect(groups, GroupShard::allOffsets)));
     }
 
     public List<Source<?>> ofTransactions(Coordinators<TransactionCoordinator> transactions) {
@@ -65,7 +60,8 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
                 all -> all.stream().map(this::transaction)));
     }
 
-    private <T> Source<T> described(
+    /** A relation whose rows follow from the description of each group, on a background thread. */
+    public <T> Source<T> described(
             Coordinators<GroupShard> groups, View<T> view, Function<GroupStatus, Stream<T>> rows) {
         return Source.derived(
                 view,
@@ -74,7 +70,8 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
                 all -> all.stream().flatMap(rows));
     }
 
-    private <C extends ActiveCoordinator, T> CompletableFuture<List<T>> collect(
+    /** Asks each coordinator on its loop. Fails while one is loading, or if the rows are too many for the heap. */
+    public <C extends ActiveCoordinator, T> CompletableFuture<List<T>> collect(
             Coordinators<C> coordinators, Function<C, List<T>> description) {
         CompletableFuture<List<T>> all = new CompletableFuture<>();
         CaptureLimit limit = new CaptureLimit(heapBytes);
@@ -101,7 +98,7 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
                     share.groupId(),
                     brokerId,
                     share.groupState(),
-                    ShareGroups.TYPE,
+                    StoredGroups.SHARE,
                     share.assignorName(),
                     share.groupEpoch(),
                     share.members().size(),
@@ -159,16 +156,12 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
                         null));
     }
 
-    /** Apart from those of other groups, in which a partition has one owner. */
-    private static Stream<AssignmentRow> shareAssignmentsOf(GroupStatus status) {
-        return status.share() == null ? Stream.empty() : partitionsOf(status);
-    }
-
     private static Stream<AssignmentRow> assignmentsOf(GroupStatus status) {
         return status.share() == null ? partitionsOf(status) : Stream.empty();
     }
 
-    private static Stream<AssignmentRow> partitionsOf(GroupStatus status) {
+    /** What the members of a group of any type have been assigned. */
+    public static Stream<AssignmentRow> partitionsOf(GroupStatus status) {
         return membersOf(status)
                 .flatMap(member -> member.assignment().stream()
                         .map(partition -> new AssignmentRow(member, status.generation(), partition)));
@@ -245,37 +238,6 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
                         "committed_at",
                         "When the group committed it",
                         row -> row.committed().commitTimestampMs());
-    }
-
-    private static View<AssignmentRow> shareAssignments() {
-        return View.<AssignmentRow>named(
-                        "share_assignments", "A partition from which a member of a share group may fetch")
-                .text("group_id", "The name of the group", row -> row.member().group())
-                .text("member_id", "The id of the member", row -> row.member().memberId())
-                .partition(AssignmentRow::partition);
-    }
-
-    private static View<Map.Entry<SharePartitionKey, StoredShareState>> shareOffsets() {
-        return View.<Map.Entry<SharePartitionKey, StoredShareState>>named(
-                        "share_offsets", "What the coordinator of a share group has stored of a partition")
-                .text("group_id", "The name of the group", row -> row.getKey().group())
-                .partition(row ->
-                        new TopicPartition(row.getValue().topic(), row.getKey().partition()))
-                .integer(
-                        "start_offset",
-                        "The group is done with every record below it; null until it has begun",
-                        row -> {
-                            long offset = row.getValue().state().startOffset();
-                            return offset == ShareState.UNSET ? null : Long.valueOf(offset);
-                        })
-                .integer(
-                        "done",
-                        "How many records after it the group is done with",
-                        row -> row.getValue().state().done())
-                .timestamp(
-                        "stored_at",
-                        "When it was stored last",
-                        row -> row.getValue().storedAtMs());
     }
 
     private TransactionRow transaction(Listed listed) {

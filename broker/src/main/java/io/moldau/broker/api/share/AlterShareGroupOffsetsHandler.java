@@ -2,8 +2,9 @@ package io.moldau.broker.api.share;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.group.GroupCalls;
-import io.moldau.broker.coordinator.group.ShareOffsets.Reset;
 import io.moldau.broker.coordinator.group.share.ShareGroupPorts;
+import io.moldau.broker.coordinator.group.share.ShareGroups;
+import io.moldau.broker.coordinator.group.share.ShareOffsets.Reset;
 import io.moldau.broker.coordinator.sharestate.ShareState;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.TopicMetadata;
@@ -89,7 +90,8 @@ public final class AlterShareGroupOffsetsHandler implements ApiHandler<AlterShar
                 AlterShareGroupOffsetsResponse.builder().responses(topics).build();
         calls.callMembers(
                 message.groupId(),
-                shard -> shard.shareOffsets()
+                shard -> ShareGroups.of(shard)
+                        .offsets()
                         .reset(
                                 message.groupId(),
                                 List.copyOf(resets.values()),

@@ -4,6 +4,7 @@ import io.moldau.broker.api.group.GroupCalls;
 import io.moldau.broker.api.group.GroupCoordinatorLookup;
 import io.moldau.broker.control.BrokerCalls;
 import io.moldau.broker.control.Peers;
+import io.moldau.broker.coordinator.group.share.ShareGroups;
 import io.moldau.broker.coordinator.sharestate.ShareState;
 import io.moldau.broker.coordinator.sharestate.ShareStateBytes;
 import io.moldau.broker.coordinator.sharestate.ShareStateStore.Loaded;
@@ -65,7 +66,7 @@ public final class CoordinatorChannel implements StateChannel {
         if (broker == brokerId) {
             local.call(
                     calls.get(0).key().group(),
-                    shard -> shard.shareStates().apply(calls, later),
+                    shard -> ShareGroups.of(shard).states().apply(calls, later),
                     error -> later.accept(StateReply.failed(calls, error)));
             return;
         }

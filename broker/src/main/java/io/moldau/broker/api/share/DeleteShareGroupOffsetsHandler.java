@@ -3,6 +3,7 @@ package io.moldau.broker.api.share;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.group.GroupCalls;
 import io.moldau.broker.coordinator.group.share.ShareGroupPorts;
+import io.moldau.broker.coordinator.group.share.ShareGroups;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.TopicMetadata;
 import io.moldau.broker.network.Request;
@@ -71,7 +72,8 @@ public final class DeleteShareGroupOffsetsHandler implements ApiHandler<DeleteSh
                 .build();
         calls.callMembers(
                 message.groupId(),
-                shard -> shard.shareOffsets()
+                shard -> ShareGroups.of(shard)
+                        .offsets()
                         .delete(
                                 message.groupId(),
                                 Set.copyOf(ids.values()),

@@ -4,6 +4,7 @@ import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.group.GroupCalls;
 import io.moldau.broker.coordinator.group.record.StoredShareState;
 import io.moldau.broker.coordinator.group.share.ShareGroupPorts;
+import io.moldau.broker.coordinator.group.share.ShareGroups;
 import io.moldau.broker.coordinator.sharestate.SharePartitionKey;
 import io.moldau.broker.coordinator.sharestate.ShareState;
 import io.moldau.broker.metadata.MetadataImage;
@@ -113,7 +114,7 @@ public final class DescribeShareGroupOffsetsHandler implements ApiHandler<Descri
                 access,
                 Permission.DESCRIBE_GROUP,
                 asked.groupId(),
-                shard -> shard.shareOffsets().describe(asked.groupId(), onStates),
+                shard -> ShareGroups.of(shard).offsets().describe(asked.groupId(), onStates),
                 refused);
     }
 

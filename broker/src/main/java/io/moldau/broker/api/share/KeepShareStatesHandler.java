@@ -3,6 +3,7 @@ package io.moldau.broker.api.share;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.group.GroupCalls;
 import io.moldau.broker.api.group.GroupCoordinatorLookup;
+import io.moldau.broker.coordinator.group.share.ShareGroups;
 import io.moldau.broker.coordinator.sharestate.SharePartitionKey;
 import io.moldau.broker.coordinator.sharestate.ShareState;
 import io.moldau.broker.coordinator.sharestate.ShareStateBytes;
@@ -64,7 +65,7 @@ public final class KeepShareStatesHandler implements ApiHandler<KeepShareStatesR
         }
         coordinators.call(
                 first,
-                shard -> shard.shareStates().apply(calls, replies -> request.respond(response(replies))),
+                shard -> ShareGroups.of(shard).states().apply(calls, replies -> request.respond(response(replies))),
                 error -> request.respond(failed(error)));
     }
 

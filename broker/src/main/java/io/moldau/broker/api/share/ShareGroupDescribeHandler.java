@@ -69,7 +69,7 @@ public final class ShareGroupDescribeHandler implements ApiHandler<ShareGroupDes
         }
         calls.callMembers(
                 groupId,
-                shard -> shard.shareGroups().describe(groupId, answer),
+                shard -> ShareGroups.of(shard).describe(groupId, answer),
                 error -> answer.accept(ShareGroups.refusal(groupId, error, null)));
     }
 

@@ -3,6 +3,7 @@ package io.moldau.broker.api.share;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.group.GroupCalls;
 import io.moldau.broker.coordinator.group.share.ShareGroupPorts;
+import io.moldau.broker.coordinator.group.share.ShareGroups;
 import io.moldau.broker.coordinator.group.share.ShareHeartbeat;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
@@ -62,7 +63,7 @@ public final class ShareGroupHeartbeatHandler implements ApiHandler<ShareGroupHe
         call.check();
         calls.call(
                 message.groupId(),
-                shard -> shard.shareGroups().heartbeat(call, request::respond),
+                shard -> ShareGroups.of(shard).heartbeat(call, request::respond),
                 error -> request.respond(ShareHeartbeat.refusal(error, null)));
     }
 

@@ -4,6 +4,7 @@ import io.moldau.broker.coordinator.group.common.Group;
 import io.moldau.broker.coordinator.group.common.GroupMetric;
 import io.moldau.broker.coordinator.group.common.Groups;
 import io.moldau.broker.coordinator.group.common.ShardContext;
+import io.moldau.broker.coordinator.group.common.Tombstones;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.runtime.Loop;
@@ -34,18 +35,18 @@ final class ExpirySweep {
 
     private final ShardContext context;
     private final Groups groups;
+    private final GroupKinds kinds;
     private final OffsetExpiry expiry;
-    private final ShareStates shareStates;
     private Loop.@Nullable Timer timer;
     private boolean stopped;
     private Map<String, Long> deletedTopics = Map.of();
     private boolean retrying;
 
-    ExpirySweep(ShardContext context, Groups groups, OffsetExpiry expiry, ShareStates shareStates) {
+    ExpirySweep(ShardContext context, Groups groups, GroupKinds kinds, OffsetExpiry expiry) {
         this.context = context;
         this.groups = groups;
+        this.kinds = kinds;
         this.expiry = expiry;
-        this.shareStates = shareStates;
     }
 
     void start() {
@@ -54,7 +55,7 @@ final class ExpirySweep {
 
     private void sweep() {
         groups.all().forEach(Group::retryStoring);
-        delete(shareStates.orphans(deletedTopics), GroupMetric.OFFSETS_DELETED);
+        kinds.all().forEach(kind -> delete(kind.orphans(deletedTopics), GroupMetric.OFFSETS_DELETED));
         long nowMs = context.clock().wallMs();
         walk(
                 context.stored().groupIds().iterator(),
@@ -83,7 +84,7 @@ final class ExpirySweep {
         if (stopped || deletedAtMs.isEmpty()) {
             return;
         }
-        delete(shareStates.orphans(deletedAtMs), GroupMetric.OFFSETS_DELETED);
+        kinds.all().forEach(kind -> delete(kind.orphans(deletedAtMs), GroupMetric.OFFSETS_DELETED));
         // At once, because a transaction that commits during the walk may add offsets to a group that it has passed.
         delete(expiry.pendingOfTopics(deletedAtMs), GroupMetric.OFFSETS_DELETED);
         walk(

@@ -3,19 +3,20 @@ package io.moldau.broker.coordinator.group;
 import io.moldau.broker.coordinator.CoordinatorKind;
 import io.moldau.broker.coordinator.Journal;
 import io.moldau.broker.coordinator.RecordFormat;
+import io.moldau.broker.coordinator.group.common.GroupKind;
 import io.moldau.broker.coordinator.group.common.GroupMetric;
 import io.moldau.broker.coordinator.group.common.ShardContext;
 import io.moldau.broker.coordinator.group.consumer.ConsumerPorts;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.GroupRecordFormat;
 import io.moldau.broker.coordinator.group.record.StoredGroups;
-import io.moldau.broker.coordinator.group.share.ShareGroupPorts;
 import io.moldau.config.GroupConfig;
-import io.moldau.config.ShareSettings;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.metrics.Counters;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -28,17 +29,11 @@ public final class GroupCoordinatorKind implements CoordinatorKind<GroupRecord, 
     private final RecordFormat<GroupRecord> format = new GroupRecordFormat();
     private final GroupConfig config;
     private final ConsumerPorts consumers;
-    private final ShareGroupPorts shares;
     private final Clock clock;
     private final Supplier<? extends RandomGenerator> randoms;
     private final Counters<GroupMetric> metrics = new Counters<>(GroupMetric.class);
+    private volatile List<GroupKind.Factory> registered = List.of();
     private volatile Map<String, Long> deletedAtMs = Map.of();
-
-    /** Creates a kind whose share groups have the default settings. */
-    public GroupCoordinatorKind(
-            GroupConfig config, ConsumerPorts consumers, Clock clock, Supplier<? extends RandomGenerator> randoms) {
-        this(config, consumers, withDefaults(consumers), clock, randoms);
-    }
 
     /**
      * Creates the kind.
@@ -46,22 +41,21 @@ public final class GroupCoordinatorKind implements CoordinatorKind<GroupRecord, 
      * @param randoms supplies a generator of member ids for each coordinator, on the coordinator's loop
      */
     public GroupCoordinatorKind(
-            GroupConfig config,
-            ConsumerPorts consumers,
-            ShareGroupPorts shares,
-            Clock clock,
-            Supplier<? extends RandomGenerator> randoms) {
+            GroupConfig config, ConsumerPorts consumers, Clock clock, Supplier<? extends RandomGenerator> randoms) {
         this.consumers = consumers;
-        this.shares = shares;
         this.config = config;
         this.clock = clock;
         this.randoms = randoms;
     }
 
-    private static ShareGroupPorts withDefaults(ConsumerPorts consumers) {
-        ShareSettings defaults = ShareSettings.of(Map.of());
-        return new ShareGroupPorts(
-                consumers.image(), consumers.features(), id -> defaults, consumers.disconnectTimeoutMs());
+    /**
+     * Adds a kind of group to the classic and the consumer kind. The thread that builds the broker calls this before the
+     * logs are opened: a coordinator that has begun keeps the kinds that it has.
+     */
+    public void register(GroupKind.Factory factory) {
+        List<GroupKind.Factory> all = new ArrayList<>(registered);
+        all.add(factory);
+        registered = all;
     }
 
     /** Notes what each coordinator that begins from now on gets for {@link GroupShard#onDeletedTopics}. */
@@ -95,7 +89,7 @@ public final class GroupCoordinatorKind implements CoordinatorKind<GroupRecord, 
         GroupShard shard = new GroupShard(
                 new ShardContext(partition, state, journal, loop, clock, randoms.get(), config, metrics),
                 consumers,
-                shares);
+                registered);
         shard.begin();
         shard.onDeletedTopics(deletedAtMs);
         return shard;

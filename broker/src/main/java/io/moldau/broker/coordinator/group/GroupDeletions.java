@@ -2,15 +2,14 @@ package io.moldau.broker.coordinator.group;
 
 import io.moldau.broker.coordinator.group.common.Group;
 import io.moldau.broker.coordinator.group.common.GroupErrors;
+import io.moldau.broker.coordinator.group.common.GroupKind;
 import io.moldau.broker.coordinator.group.common.GroupMetric;
 import io.moldau.broker.coordinator.group.common.Groups;
 import io.moldau.broker.coordinator.group.common.ShardContext;
+import io.moldau.broker.coordinator.group.common.Tombstones;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
-import io.moldau.broker.coordinator.group.record.GroupRecord.GroupTombstone;
 import io.moldau.broker.coordinator.group.record.GroupRecord.OffsetTombstone;
 import io.moldau.broker.coordinator.group.record.OffsetTable;
-import io.moldau.broker.coordinator.group.record.ShareGroupRecord;
-import io.moldau.broker.coordinator.group.record.StoredShareGroup;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.LogSafe;
 import io.moldau.protocol.message.ConsumerAssignment;
@@ -37,34 +36,34 @@ final class GroupDeletions {
 
     private final ShardContext context;
     private final Groups groups;
+    private final GroupKinds kinds;
     private final OffsetExpiry expiry;
 
-    GroupDeletions(ShardContext context, Groups groups, OffsetExpiry expiry) {
+    GroupDeletions(ShardContext context, Groups groups, GroupKinds kinds, OffsetExpiry expiry) {
         this.context = context;
         this.groups = groups;
+        this.kinds = kinds;
         this.expiry = expiry;
     }
 
-    /** Deletes a group without members, with all of its offsets or its delivery state. */
+    /** Deletes a group without members, with all of its offsets and what its kind has stored. */
     void deleteGroup(String id, Consumer<ErrorCode> reply) {
         if (groups.findWithMembers(id) != null) {
             reply.accept(ErrorCode.NON_EMPTY_GROUP);
             return;
         }
-        StoredShareGroup share = context.stored().shareGroup(id);
-        if (share != null) {
-            LOG.info("{}: deletes share group {}", context.partition(), LogSafe.safe(id));
-            delete(tombstones(id, share), error -> reply.accept(GroupErrors.ofStoring(error)));
-            return;
-        }
-        Group group = groups.find(id);
-        Set<GroupRecord> pending = pendingTombstones(id);
-        if (group == null && !context.stored().contains(id) && pending.isEmpty()) {
+        GroupKind kind = kinds.of(id);
+        Group group = kind.hasOffsets() ? groups.find(id) : null;
+        // The offsets go first, because a group exists as long as it has any.
+        List<GroupRecord> records = new ArrayList<>(kind.hasOffsets() ? offsetTombstones(id) : Set.of());
+        records.addAll(kind.tombstones(id));
+        if (group == null && records.isEmpty()) {
             reply.accept(ErrorCode.GROUP_ID_NOT_FOUND);
             return;
         }
-        LOG.info("{}: deletes group {}", context.partition(), LogSafe.safe(id));
-        delete(tombstones(id, pending), error -> reply.accept(GroupErrors.ofStoring(error)));
+        String noun = context.stored().isReserved(id) ? kind.type() + " group" : "group";
+        LOG.info("{}: deletes {} {}", context.partition(), noun, LogSafe.safe(id));
+        delete(records, error -> reply.accept(GroupErrors.ofStoring(error)));
         if (group != null && !context.stored().contains(id)) {
             // A pending member is not a member yet; it will join a new group.
             groups.remove(id, group);
@@ -85,36 +84,22 @@ final class GroupDeletions {
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    /** The tombstones of a group's offsets and then of the group, which exists as long as it has offsets. */
-    private List<GroupRecord> tombstones(String id, Set<GroupRecord> pending) {
-        Set<GroupRecord> records = new LinkedHashSet<>(pending);
+    private Set<GroupRecord> offsetTombstones(String id) {
+        Set<GroupRecord> records = pendingTombstones(id);
         context.stored()
                 .offsets(id)
                 .topics()
                 .forEach((topic, offsets) ->
                         offsets.keySet().forEach(partition -> records.add(new OffsetTombstone(id, topic, partition))));
-        if (context.stored().group(id) != null) {
-            records.add(new GroupTombstone(id));
-            records.addAll(context.stored().consumerTombstones(id));
-        }
-        return List.copyOf(records);
-    }
-
-    /** The group's own tombstone is the last, so that a deletion that is cut short can be repeated. */
-    private List<GroupRecord> tombstones(String id, StoredShareGroup share) {
-        List<GroupRecord> records =
-                new ArrayList<>(context.stored().shareStates().tombstones(id));
-        share.members().keySet().forEach(member -> records.add(new ShareGroupRecord.Member(id, member, null)));
-        records.add(new ShareGroupRecord.Epochs(id, null));
         return records;
     }
 
     /** Deletes offsets of topics that no member consumes; a group without members is deleted with its last offset. */
     void deleteOffsets(OffsetDeleteRequest request, Consumer<OffsetDeleteResponse> reply) {
         String id = request.groupId();
-        if (context.stored().shareGroup(id) != null
+        if (!kinds.of(id).hasOffsets()
                 || (groups.find(id) == null
-                        && !context.stored().contains(id)
+                        && !context.stored().exists(id)
                         && pendingTombstones(id).isEmpty())) {
             reply.accept(refusal(ErrorCode.GROUP_ID_NOT_FOUND));
             return;

@@ -7,7 +7,6 @@ import io.moldau.broker.coordinator.group.common.GroupIds;
 import io.moldau.broker.coordinator.group.common.GroupMetric;
 import io.moldau.broker.coordinator.group.common.Groups;
 import io.moldau.broker.coordinator.group.common.ShardContext;
-import io.moldau.broker.coordinator.group.consumer.ConsumerGroups;
 import io.moldau.broker.coordinator.group.record.CommittedOffset;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.GroupRecord.OffsetCommitted;
@@ -44,13 +43,13 @@ final class GroupOffsets {
 
     private final ShardContext context;
     private final Groups groups;
-    private final ConsumerGroups consumer;
+    private final GroupKinds kinds;
 
     private final ToLongFunction<String> deletedAtMs;
 
     /** @param deletedAtMs by topic, the wall time up to which its offsets belong to a deleted topic of that name */
-    GroupOffsets(ShardContext context, Groups groups, ConsumerGroups consumer, ToLongFunction<String> deletedAtMs) {
-        this.consumer = consumer;
+    GroupOffsets(ShardContext context, Groups groups, GroupKinds kinds, ToLongFunction<String> deletedAtMs) {
+        this.kinds = kinds;
         this.deletedAtMs = deletedAtMs;
         this.context = context;
         this.groups = groups;
@@ -88,7 +87,7 @@ final class GroupOffsets {
     private ErrorCode check(OffsetCommitRequest request, int version, boolean inTransaction) {
         if (!GroupIds.mayHaveOffsets(request.groupId())) {
             return ErrorCode.INVALID_GROUP_ID;
-        } else if (context.stored().shareGroup(request.groupId()) != null) {
+        } else if (!kinds.of(request.groupId()).hasOffsets()) {
             return ErrorCode.GROUP_ID_NOT_FOUND;
         }
         Group group = groups.find(request.groupId());
@@ -98,9 +97,9 @@ final class GroupOffsets {
         if (request.generationIdOrMemberEpoch() < 0) {
             return ErrorCode.NONE;
         }
-        return context.stored().contains(request.groupId())
+        return context.stored().exists(request.groupId())
                 ? ErrorCode.UNKNOWN_MEMBER_ID
-                : consumer.commitToUnknownGroup(version, inTransaction);
+                : kinds.commitToUnknownGroup(version, inTransaction);
     }
 
     /** One record per partition, with the last offset that the request has for it. */
@@ -164,7 +163,7 @@ final class GroupOffsets {
      *     (KIP-447)
      */
     void fetch(OffsetFetchRequestGroup request, boolean requireStable, Consumer<OffsetFetchResponseGroup> reply) {
-        ErrorCode refusal = consumer.validateFetch(request);
+        ErrorCode refusal = kinds.of(request.groupId()).validateFetch(request);
         if (refusal != ErrorCode.NONE) {
             reply.accept(new OffsetFetchResponseGroup(request.groupId(), List.of(), refusal.code()));
             return;

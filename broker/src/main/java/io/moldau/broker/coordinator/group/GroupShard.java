@@ -5,16 +5,13 @@ import io.moldau.broker.coordinator.TransactionalProducer;
 import io.moldau.broker.coordinator.group.classic.ClassicGroups;
 import io.moldau.broker.coordinator.group.common.GroupErrors;
 import io.moldau.broker.coordinator.group.common.GroupIds;
+import io.moldau.broker.coordinator.group.common.GroupKind;
 import io.moldau.broker.coordinator.group.common.Groups;
 import io.moldau.broker.coordinator.group.common.ShardContext;
 import io.moldau.broker.coordinator.group.consumer.ClassicMembers;
 import io.moldau.broker.coordinator.group.consumer.ConsumerGroups;
 import io.moldau.broker.coordinator.group.consumer.ConsumerPorts;
 import io.moldau.broker.coordinator.group.record.StoredGroups;
-import io.moldau.broker.coordinator.group.record.StoredShareState;
-import io.moldau.broker.coordinator.group.share.ShareGroupPorts;
-import io.moldau.broker.coordinator.group.share.ShareGroups;
-import io.moldau.broker.coordinator.sharestate.SharePartitionKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
 import io.moldau.protocol.message.ListGroupsResponse.ListedGroup;
@@ -41,35 +38,29 @@ public final class GroupShard implements ActiveCoordinator {
 
     private final ShardContext context;
     private final Groups groups = new Groups();
-    private final ClassicGroups classic;
-    private final ConsumerGroups consumer;
-    private final ShareGroups shareGroups;
-    private final ShareStates shareStates;
-    private final ShareOffsets shareOffsets;
+    private final GroupKinds kinds;
     private final GroupOffsets offsets;
     private final GroupDeletions deletions;
     private final GroupViews views;
     private final ExpirySweep sweep;
 
-    GroupShard(ShardContext context, ConsumerPorts ports, ShareGroupPorts sharePorts) {
+    GroupShard(ShardContext context, ConsumerPorts ports, List<GroupKind.Factory> registered) {
         this.context = context;
-        this.classic = new ClassicGroups(context, groups);
-        this.consumer = new ConsumerGroups(context, ports, groups, classic);
-        this.shareGroups = new ShareGroups(context, sharePorts, groups);
-        this.shareStates = new ShareStates(context, ports.image());
-        this.shareOffsets = new ShareOffsets(context, groups, shareGroups);
-        OffsetExpiry expiry = new OffsetExpiry(context, groups);
-        this.deletions = new GroupDeletions(context, groups, expiry);
-        this.views = new GroupViews(context, groups, consumer);
-        this.sweep = new ExpirySweep(context, groups, expiry, shareStates);
-        this.offsets = new GroupOffsets(context, groups, consumer, sweep::deletedAtMs);
+        // These two come as a pair, because a group converts between them.
+        ClassicGroups classic = new ClassicGroups(context, groups);
+        List<GroupKind> all = new ArrayList<>(List.of(classic, new ConsumerGroups(context, ports, groups, classic)));
+        registered.forEach(factory -> all.add(factory.create(context, groups)));
+        this.kinds = new GroupKinds(context.stored(), all);
+        OffsetExpiry expiry = new OffsetExpiry(context, groups, kinds);
+        this.deletions = new GroupDeletions(context, groups, kinds, expiry);
+        this.views = new GroupViews(context, groups, kinds);
+        this.sweep = new ExpirySweep(context, groups, kinds, expiry);
+        this.offsets = new GroupOffsets(context, groups, kinds, sweep::deletedAtMs);
     }
 
     /** Loads the groups that have members, and starts to expire offsets. */
     void begin() {
-        classic.restore();
-        consumer.restore();
-        shareGroups.restore();
+        kinds.all().forEach(GroupKind::restore);
         sweep.start();
     }
 
@@ -80,27 +71,32 @@ public final class GroupShard implements ActiveCoordinator {
 
     /** Handles the requests of classic members, in groups of either type. */
     public ClassicMembers classic() {
-        return consumer.classicMembers();
+        return consumer().classicMembers();
     }
 
     /** Handles the requests of the consumer protocol (KIP-848). */
     public ConsumerGroups consumer() {
-        return consumer;
+        return kind(ConsumerGroups.class);
     }
 
-    /** Handles the requests about the members of share groups (KIP-932). */
-    public ShareGroups shareGroups() {
-        return shareGroups;
+    /**
+     * The kind of this class, for its handlers.
+     *
+     * @throws IllegalStateException unless it was {@linkplain GroupCoordinatorKind#register registered}
+     */
+    public <K extends GroupKind> K kind(Class<K> type) {
+        for (GroupKind kind : kinds.all()) {
+            if (type.isInstance(kind)) {
+                return type.cast(kind);
+            }
+        }
+        throw new IllegalStateException(type.getSimpleName() + " is not registered");
     }
 
-    /** Keeps the delivery states of share groups for the leaders of their partitions. */
-    public ShareStates shareStates() {
-        return shareStates;
-    }
-
-    /** Handles administrators' requests about the offsets of share groups. */
-    public ShareOffsets shareOffsets() {
-        return shareOffsets;
+    /** Brings the groups in line with the levels of the features, which have changed. */
+    public void tidy() {
+        context.loop().assertOnLoop();
+        kinds.all().forEach(GroupKind::tidy);
     }
 
     /** Handles OffsetCommit, with or without a member. */
@@ -185,7 +181,7 @@ public final class GroupShard implements ActiveCoordinator {
     /** Describes every group of this partition. */
     public List<GroupStatus> describeAll() {
         context.loop().assertOnLoop();
-        return views.describeAll(shareGroups());
+        return views.describeAll();
     }
 
     /** The members of this partition's groups whose rebalance timeout runs. */
@@ -198,14 +194,6 @@ public final class GroupShard implements ActiveCoordinator {
     public List<GroupOffset> allOffsets() {
         context.loop().assertOnLoop();
         return views.offsets();
-    }
-
-    /** The stored delivery states of every share group of this partition. */
-    public List<Map.Entry<SharePartitionKey, StoredShareState>> allShareStates() {
-        context.loop().assertOnLoop();
-        List<Map.Entry<SharePartitionKey, StoredShareState>> all = new ArrayList<>();
-        context.stored().shareStates().forEach((key, stored) -> all.add(Map.entry(key, stored)));
-        return all;
     }
 
     /** Counts the groups of this partition. */
@@ -234,7 +222,7 @@ public final class GroupShard implements ActiveCoordinator {
     public void end() {
         context.loop().assertOnLoop();
         sweep.stop();
-        consumer.stop();
+        kinds.all().forEach(GroupKind::stop);
         groups.end();
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.broker.coordinator.group;
 
+import io.moldau.broker.coordinator.group.common.GroupKind;
 import io.moldau.protocol.message.ConsumerGroupDescribeResponse;
 import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
 import io.moldau.protocol.message.ShareGroupDescribeResponse;
@@ -10,11 +11,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param description has members only for a classic group
  * @param generation or the epoch of a group of another type
- * @param consumer null unless it is a group of the consumer protocol
- * @param share null unless it is a share group
+ * @param details what the group's kind {@linkplain GroupKind#describe describes}
  */
 public record GroupStatus(
         DescribedGroup description,
         int generation,
-        ConsumerGroupDescribeResponse.@Nullable DescribedGroup consumer,
-        ShareGroupDescribeResponse.@Nullable DescribedGroup share) {}
+        @Nullable Object details) {
+
+    /** Null unless it is a group of the consumer protocol. */
+    public ConsumerGroupDescribeResponse.@Nullable DescribedGroup consumer() {
+        return details instanceof ConsumerGroupDescribeResponse.DescribedGroup group ? group : null;
+    }
+
+    /** Null unless it is a share group. */
+    public ShareGroupDescribeResponse.@Nullable DescribedGroup share() {
+        return details instanceof ShareGroupDescribeResponse.DescribedGroup group ? group : null;
+    }
+}

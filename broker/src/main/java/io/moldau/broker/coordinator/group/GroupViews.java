@@ -1,15 +1,12 @@
 package io.moldau.broker.coordinator.group;
 
-import io.moldau.broker.coordinator.group.classic.ClassicGroups;
 import io.moldau.broker.coordinator.group.common.Group;
+import io.moldau.broker.coordinator.group.common.GroupKind;
 import io.moldau.broker.coordinator.group.common.Groups;
 import io.moldau.broker.coordinator.group.common.ShardContext;
-import io.moldau.broker.coordinator.group.consumer.ConsumerGroups;
 import io.moldau.broker.coordinator.group.record.OffsetTable;
-import io.moldau.broker.coordinator.group.record.StoredConsumerGroup;
 import io.moldau.broker.coordinator.group.record.StoredGroup;
-import io.moldau.broker.coordinator.group.record.StoredShareGroup;
-import io.moldau.broker.coordinator.group.share.ShareGroups;
+import io.moldau.broker.coordinator.group.record.StoredGroups;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
 import io.moldau.protocol.message.ListGroupsResponse.ListedGroup;
@@ -27,10 +24,10 @@ final class GroupViews {
 
     private final ShardContext context;
     private final Groups groups;
-    private final ConsumerGroups consumer;
+    private final GroupKinds kinds;
 
-    GroupViews(ShardContext context, Groups groups, ConsumerGroups consumer) {
-        this.consumer = consumer;
+    GroupViews(ShardContext context, Groups groups, GroupKinds kinds) {
+        this.kinds = kinds;
         this.context = context;
         this.groups = groups;
     }
@@ -57,14 +54,15 @@ final class GroupViews {
 
     private Set<String> ids() {
         Set<String> ids = new HashSet<>(context.stored().groupIds());
-        ids.addAll(context.stored().shareGroupIds());
+        kinds.all().forEach(kind -> ids.addAll(kind.ids()));
         groups.all().forEach(group -> ids.add(group.summary().groupId()));
         return ids;
     }
 
-    List<GroupStatus> describeAll(ShareGroups shares) {
+    List<GroupStatus> describeAll() {
         return ids().stream()
-                .map(id -> new GroupStatus(describe(id), generation(id), consumer.find(id), shares.find(id)))
+                .map(id -> new GroupStatus(
+                        describe(id), generation(id), kinds.of(id).describe(id)))
                 .toList();
     }
 
@@ -80,19 +78,7 @@ final class GroupViews {
 
     private int generation(String id) {
         Group group = groups.find(id);
-        if (group != null) {
-            return group.epoch();
-        }
-        StoredGroup stored = context.stored().group(id);
-        StoredConsumerGroup empty = context.stored().consumerGroup(id);
-        if (empty != null) {
-            return empty.epoch();
-        }
-        StoredShareGroup share = context.stored().shareGroup(id);
-        if (share != null) {
-            return share.epochs().epoch();
-        }
-        return stored == null ? 0 : stored.generation();
+        return group == null ? kinds.of(id).epoch(id) : group.epoch();
     }
 
     List<GroupOffset> offsets() {
@@ -107,27 +93,20 @@ final class GroupViews {
     }
 
     GroupCounts count() {
-        Map<String, Integer> classic = new HashMap<>();
-        Map<String, Integer> others = new HashMap<>();
-        int loaded = 0;
-        for (Group group : groups.all()) {
-            ListedGroup summary = group.summary();
-            if (summary.groupType().equals(ShareGroups.TYPE)) {
-                continue;
-            }
-            (summary.groupType().equals(ClassicGroups.TYPE) ? classic : others)
-                    .merge(summary.groupState(), 1, Integer::sum);
-            loaded += context.stored().contains(summary.groupId()) ? 1 : 0;
+        List<ListedGroup> listed = new ArrayList<>();
+        groups.all().forEach(group -> listed.add(group.summary()));
+        for (GroupKind kind : kinds.all()) {
+            kind.ids().stream().filter(id -> groups.find(id) == null).forEach(id -> listed.add(summary(id)));
         }
-        // Groups that are only in the log have no members.
-        int empty = (int) context.stored().withConsumerRecords().stream()
-                .filter(id -> groups.find(id) == null && context.stored().consumerGroup(id) != null)
-                .count();
-        others.merge(Group.EMPTY, empty, Integer::sum);
-        classic.merge(Group.EMPTY, context.stored().groupCount() - loaded - empty, Integer::sum);
-        Map<String, Integer> shares = new HashMap<>();
-        context.stored().shareGroupIds().forEach(id -> shares.merge(summary(id).groupState(), 1, Integer::sum));
-        return new GroupCounts(classic, others, shares, context.stored().offsetCount());
+        Map<GroupCounts.Key, Integer> counts = new HashMap<>();
+        // The rest are classic groups that are only in the log, and may be too many to list for each count.
+        int rest = context.stored().groupCount();
+        for (ListedGroup group : listed) {
+            counts.merge(new GroupCounts.Key(group.groupType(), group.groupState()), 1, Integer::sum);
+            rest -= context.stored().contains(group.groupId()) ? 1 : 0;
+        }
+        counts.merge(new GroupCounts.Key(StoredGroups.CLASSIC, Group.EMPTY), rest, Integer::sum);
+        return new GroupCounts(counts, context.stored().offsetCount());
     }
 
     private static Set<String> inLowerCase(List<String> words) {
@@ -142,18 +121,16 @@ final class GroupViews {
         Group group = groups.find(id);
         if (group != null) {
             return group.summary();
-        } else if (context.stored().shareGroup(id) != null) {
-            return new ListedGroup(id, ShareGroups.TYPE, Group.EMPTY, ShareGroups.TYPE);
         }
         StoredGroup stored = context.stored().group(id);
-        String state = context.stored().contains(id) ? Group.EMPTY : Group.DEAD;
-        String type = context.stored().consumerGroup(id) == null ? ClassicGroups.TYPE : ConsumerGroups.TYPE;
-        return new ListedGroup(id, stored == null ? "" : stored.groupType(), state, type);
+        String state = context.stored().exists(id) ? Group.EMPTY : Group.DEAD;
+        GroupKind kind = kinds.of(id);
+        return new ListedGroup(id, stored == null ? kind.protocolType() : stored.groupType(), state, kind.type());
     }
 
     /** Describes a classic group; any other is Dead, as in Kafka 4. */
     DescribedGroup describeClassic(String id) {
-        return context.stored().consumerGroup(id) == null && context.stored().shareGroup(id) == null
+        return context.stored().typeOf(id).equals(StoredGroups.CLASSIC)
                 ? describe(id)
                 : DescribedGroup.builder().groupId(id).groupState(Group.DEAD).build();
     }

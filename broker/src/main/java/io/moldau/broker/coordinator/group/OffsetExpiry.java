@@ -5,7 +5,6 @@ import io.moldau.broker.coordinator.group.common.Groups;
 import io.moldau.broker.coordinator.group.common.ShardContext;
 import io.moldau.broker.coordinator.group.record.CommittedOffset;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
-import io.moldau.broker.coordinator.group.record.GroupRecord.GroupTombstone;
 import io.moldau.broker.coordinator.group.record.GroupRecord.OffsetTombstone;
 import io.moldau.broker.coordinator.group.record.OffsetTable;
 import io.moldau.broker.coordinator.group.record.StoredGroup;
@@ -26,10 +25,12 @@ final class OffsetExpiry {
 
     private final ShardContext context;
     private final Groups groups;
+    private final GroupKinds kinds;
 
-    OffsetExpiry(ShardContext context, Groups groups) {
+    OffsetExpiry(ShardContext context, Groups groups, GroupKinds kinds) {
         this.context = context;
         this.groups = groups;
+        this.kinds = kinds;
     }
 
     /** The tombstones for the expired offsets of a group; none for most groups. */
@@ -90,8 +91,7 @@ final class OffsetExpiry {
                 && stored.isEmpty()
                 && !isPending
                 && countCommitted(id, offsets) == context.stored().offsets(id).size()) {
-            offsets.add(new GroupTombstone(id));
-            offsets.addAll(context.stored().consumerTombstones(id));
+            offsets.addAll(kinds.of(id).tombstones(id));
         }
         return offsets;
     }

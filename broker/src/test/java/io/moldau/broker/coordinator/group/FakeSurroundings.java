@@ -2,7 +2,6 @@ package io.moldau.broker.coordinator.group;
 
 import io.moldau.broker.coordinator.group.consumer.ConsumerPorts;
 import io.moldau.broker.coordinator.group.record.PartitionId;
-import io.moldau.broker.coordinator.group.share.ShareGroupPorts;
 import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.PartitionMetadata;
@@ -64,10 +63,6 @@ public final class FakeSurroundings {
                         });
                     }
                 });
-    }
-
-    public ShareGroupPorts sharePorts() {
-        return new ShareGroupPorts(this::image, () -> features, group -> shareSettings, DISCONNECT_MS);
     }
 
     public void level(int level) {

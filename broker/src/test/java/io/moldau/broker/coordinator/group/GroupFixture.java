@@ -1,6 +1,7 @@
 package io.moldau.broker.coordinator.group;
 
 import io.moldau.broker.coordinator.FakeJournal;
+import io.moldau.broker.coordinator.group.common.GroupKind;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.GroupRecordFormat;
 import io.moldau.broker.coordinator.group.record.StoredGroups;
@@ -19,6 +20,7 @@ import io.moldau.sim.runtime.SimLoop;
 import io.moldau.sim.runtime.Timeline;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A group coordinator over a log in memory, in virtual time. */
@@ -33,6 +35,7 @@ public final class GroupFixture {
     public final SimLoop loop = scheduler.loop("groups");
     public final FakeSurroundings cluster = new FakeSurroundings();
     public final GroupConfig config;
+    private final Function<FakeSurroundings, List<GroupKind.Factory>> kinds;
     private final SplittableRandom random = new SplittableRandom(1);
 
     private final GroupRecordFormat format = new GroupRecordFormat();
@@ -45,14 +48,20 @@ public final class GroupFixture {
     }
 
     public GroupFixture(int maxSize) {
+        this(maxSize, cluster -> List.of());
+    }
+
+    /** A coordinator with further kinds of group. */
+    public GroupFixture(int maxSize, Function<FakeSurroundings, List<GroupKind.Factory>> kinds) {
+        this.kinds = kinds;
         config = new GroupConfig(DELAY_MS, 6_000, 1_800_000, maxSize, 16, RETENTION_MS, RETENTION_CHECK_MS);
         journal = new FakeJournal<>(format, state);
         shard = begin();
     }
 
     private GroupShard begin() {
-        GroupCoordinatorKind kind = new GroupCoordinatorKind(
-                config, cluster.ports(), cluster.sharePorts(), scheduler.clock(), random::split);
+        GroupCoordinatorKind kind = new GroupCoordinatorKind(config, cluster.ports(), scheduler.clock(), random::split);
+        kinds.apply(cluster).forEach(kind::register);
         Reply<GroupShard> begun = new Reply<>();
         loop.call(() -> begun.accept(kind.begin(new TopicPartition(kind.topic(), 7), state, journal, loop)));
         return begun.get();

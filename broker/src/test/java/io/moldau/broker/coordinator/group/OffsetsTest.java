@@ -5,6 +5,7 @@ import static io.moldau.broker.coordinator.group.GroupFixture.RETENTION_CHECK_MS
 import static io.moldau.broker.coordinator.group.GroupFixture.RETENTION_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.coordinator.group.common.Tombstones;
 import io.moldau.broker.coordinator.group.record.GroupRecord.OffsetCommitted;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.JoinGroupResponse;

@@ -2,9 +2,12 @@ package io.moldau.broker.coordinator.group.classic;
 
 import io.moldau.broker.coordinator.group.common.GroupCaller;
 import io.moldau.broker.coordinator.group.common.GroupIds;
+import io.moldau.broker.coordinator.group.common.GroupKind;
 import io.moldau.broker.coordinator.group.common.Groups;
 import io.moldau.broker.coordinator.group.common.ShardContext;
+import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.StoredGroup;
+import io.moldau.broker.coordinator.group.record.StoredGroups;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.HeartbeatRequest;
 import io.moldau.protocol.message.HeartbeatResponse;
@@ -26,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  * Loads and creates the classic groups of a shard, and handles the requests of their members. Every method runs on the
  * partition's loop and passes on its response once, now or later, on that loop.
  */
-public final class ClassicGroups {
+public final class ClassicGroups implements GroupKind {
 
     /** Kafka's name for this type of group. */
-    public static final String TYPE = "classic";
+    public static final String TYPE = StoredGroups.CLASSIC;
 
     /** The limit for the pending members of all groups together. */
     static final int MAX_PENDING_MEMBERS = 100_000;
@@ -43,7 +46,28 @@ public final class ClassicGroups {
         this.groups = groups;
     }
 
-    /** Loads every group that has members in the log. */
+    @Override
+    public String type() {
+        return TYPE;
+    }
+
+    @Override
+    public String protocolType() {
+        return "";
+    }
+
+    @Override
+    public int epoch(String id) {
+        StoredGroup stored = context.stored().group(id);
+        return stored == null ? 0 : stored.generation();
+    }
+
+    @Override
+    public List<GroupRecord> tombstones(String id) {
+        return context.stored().generationTombstones(id);
+    }
+
+    @Override
     public void restore() {
         List.copyOf(context.stored().storedGroups().entrySet()).forEach(each -> {
             if (!each.getValue().isEmpty()) {

@@ -1,16 +1,12 @@
 package io.moldau.broker.coordinator.group.classic;
 
+import io.moldau.broker.coordinator.group.common.MemberTimer;
 import io.moldau.broker.coordinator.group.common.ShardContext;
-import io.moldau.protocol.runtime.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The sessions of one group's members, and the deadlines of its pending members. A heartbeat only updates a deadline.
- * The group has one timer, which reschedules itself for the earliest deadline each time it fires.
- */
+/** The sessions of one group's members, and the deadlines of its pending members. */
 final class Sessions {
 
     /** Notified of expired members. */
@@ -27,21 +23,14 @@ final class Sessions {
     private final Members members;
     private final PendingMembers pending;
     private final Listener listener;
-
-    private Loop.@Nullable Timer timer;
-    private long timerDueMs = Long.MAX_VALUE;
-
-    /**
-     * The timer does not fire before this time, so that a large group whose deadlines all differ does not occupy the
-     * loop.
-     */
-    private long nextCheckMs = Long.MIN_VALUE;
+    private final MemberTimer timer;
 
     Sessions(ShardContext context, Members members, PendingMembers pending, Listener listener) {
         this.context = context;
         this.members = members;
         this.pending = pending;
         this.listener = listener;
+        this.timer = new MemberTimer(context, this::expire);
     }
 
     /** Starts the member's session timeout again. */
@@ -52,22 +41,12 @@ final class Sessions {
 
     /** Makes sure that the timer fires by the deadline. */
     void watch(long deadlineMs) {
-        long dueMs = Math.max(deadlineMs, nextCheckMs);
-        if (dueMs >= timerDueMs) {
-            return;
-        }
-        if (timer != null) {
-            timer.cancel();
-        }
-        timerDueMs = dueMs;
-        timer = context.loop().schedule(Math.max(0, dueMs - context.nowMs()), this::expire);
+        timer.watch(deadlineMs);
     }
 
     private void expire() {
-        timer = null;
-        timerDueMs = Long.MAX_VALUE;
         long nowMs = context.nowMs();
-        nextCheckMs = nowMs + (members.size() + pending.size()) / CHECKS_PER_MS;
+        timer.pauseUntil(nowMs + (members.size() + pending.size()) / CHECKS_PER_MS);
         for (Member member : expired(nowMs)) {
             // The removal of one member may complete a rebalance, which renews the sessions of the others.
             if (isExpired(member, nowMs)) {
@@ -106,10 +85,6 @@ final class Sessions {
 
     /** Cancels the timer permanently. */
     void stop() {
-        if (timer != null) {
-            timer.cancel();
-            timer = null;
-        }
-        timerDueMs = Long.MIN_VALUE;
+        timer.stop();
     }
 }

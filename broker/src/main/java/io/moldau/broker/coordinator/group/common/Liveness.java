@@ -1,6 +1,5 @@
 package io.moldau.broker.coordinator.group.common;
 
-import io.moldau.protocol.runtime.Loop;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -44,9 +43,7 @@ public final class Liveness {
     private final ShardContext context;
     private final Consumer<Map<String, String>> onExpired;
     private final Map<String, Session> sessions = new HashMap<>();
-    private Loop.@Nullable Timer timer;
-    private long timerDueMs = NEVER;
-    private long nextCheckMs = Long.MIN_VALUE;
+    private final MemberTimer timer;
     private long forgottenMs = Long.MIN_VALUE;
 
     /**
@@ -57,6 +54,7 @@ public final class Liveness {
     public Liveness(ShardContext context, Consumer<Map<String, String>> onExpired) {
         this.context = context;
         this.onExpired = onExpired;
+        this.timer = new MemberTimer(context, this::check);
     }
 
     /** Starts a member's session again. The member is here now, so it is due before all others. */
@@ -66,7 +64,7 @@ public final class Liveness {
         session.dueMs = session.renewedMs;
         session.endMs = session.dueMs + sessionTimeoutMs;
         session.disconnectedEndMs = NEVER;
-        watch(session.endMs);
+        timer.watch(session.endMs);
     }
 
     /** Notes a classic member's heartbeat, before its session is renewed. */
@@ -97,14 +95,14 @@ public final class Liveness {
         Session session = session(memberId);
         session.isConnected = isConnected;
         session.disconnectedEndMs = context.nowMs() + timeoutMs;
-        watch(session.disconnectedEndMs);
+        timer.watch(session.disconnectedEndMs);
     }
 
     /** Expires a member unless it takes a step in time. An earlier deadline stands. */
     public void awaitStep(String memberId, int timeoutMs) {
         Session session = session(memberId);
         session.stepDeadlineMs = Math.min(session.stepDeadlineMs, context.nowMs() + Math.max(0, timeoutMs));
-        watch(session.stepDeadlineMs);
+        timer.watch(session.stepDeadlineMs);
     }
 
     public void onStep(String memberId) {
@@ -139,23 +137,9 @@ public final class Liveness {
         forgottenMs = context.nowMs();
     }
 
-    private void watch(long deadlineMs) {
-        long dueMs = Math.max(deadlineMs, nextCheckMs);
-        if (dueMs >= timerDueMs) {
-            return;
-        }
-        if (timer != null) {
-            timer.cancel();
-        }
-        timerDueMs = dueMs;
-        timer = context.loop().schedule(Math.max(0, dueMs - context.nowMs()), this::check);
-    }
-
     private void check() {
-        timer = null;
-        timerDueMs = NEVER;
         long nowMs = context.nowMs();
-        nextCheckMs = nowMs + sessions.size() / CHECKS_PER_MS;
+        timer.pauseUntil(nowMs + sessions.size() / CHECKS_PER_MS);
         Map<String, String> expired = new TreeMap<>();
         long nextMs = NEVER;
         for (Map.Entry<String, Session> each : sessions.entrySet()) {
@@ -168,7 +152,7 @@ public final class Liveness {
             long probeMs = session.disconnectedEndMs > nowMs ? session.disconnectedEndMs : nowMs + RECHECK_MS;
             nextMs = Math.min(nextMs, reason != null ? nowMs + RECHECK_MS : Math.min(deadlineMs, probeMs));
         }
-        watch(nextMs);
+        timer.watch(nextMs);
         if (!expired.isEmpty()) {
             onExpired.accept(expired);
         }
@@ -188,9 +172,6 @@ public final class Liveness {
 
     /** Cancels the timer permanently. */
     public void stop() {
-        if (timer != null) {
-            timer.cancel();
-        }
-        timerDueMs = Long.MIN_VALUE;
+        timer.stop();
     }
 }

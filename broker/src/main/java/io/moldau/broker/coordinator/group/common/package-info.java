@@ -1,7 +1,6 @@
 /**
- * What all types of group share. Each type implements {@link io.moldau.broker.coordinator.group.common.Group} in a
- * package beside this one, and keeps its groups in the shard's {@link
- * io.moldau.broker.coordinator.group.common.Groups}.
+ * What all types of group share. Each type implements {@link io.moldau.broker.coordinator.group.common.GroupKind} and
+ * {@link io.moldau.broker.coordinator.group.common.Group} in a package beside this one.
  */
 @NullMarked
 package io.moldau.broker.coordinator.group.common;

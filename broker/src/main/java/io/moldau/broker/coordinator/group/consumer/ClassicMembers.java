@@ -67,7 +67,7 @@ public final class ClassicMembers {
             if (groups.find(id) instanceof ConsumerGroup group) {
                 join(group, call);
                 return;
-            } else if (context.stored().shareGroup(id) != null && classic.check(call) == ErrorCode.NONE) {
+            } else if (context.stored().isReserved(id) && classic.check(call) == ErrorCode.NONE) {
                 call.refuse(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, "");
                 return;
             } else if (request.memberId().isEmpty() && classic.check(call) == ErrorCode.NONE) {

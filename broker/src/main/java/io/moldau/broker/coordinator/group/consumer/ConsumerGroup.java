@@ -1,7 +1,6 @@
 package io.moldau.broker.coordinator.group.consumer;
 
-import io.moldau.broker.coordinator.group.common.Group;
-import io.moldau.broker.coordinator.group.common.GroupLog;
+import io.moldau.broker.coordinator.group.common.EpochGroup;
 import io.moldau.broker.coordinator.group.common.GroupMetric;
 import io.moldau.broker.coordinator.group.common.Groups;
 import io.moldau.broker.coordinator.group.common.Liveness;
@@ -42,30 +41,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * One group of the consumer protocol that has members, of either protocol. Each change is a write to the log, which
- * throws {@link ApiException} if the log refuses it, and leaves a state from which the next heartbeat continues.
- */
-final class ConsumerGroup implements Group {
-    private static final Logger LOG = LoggerFactory.getLogger(ConsumerGroup.class);
+/** One group of the consumer protocol that has members, of either protocol. */
+final class ConsumerGroup extends EpochGroup {
 
     /** The placeholder is renewed so often within the retention time of offsets. */
     private static final int PLACEHOLDERS_PER_RETENTION = 100;
 
-    private final String id;
-    private final ShardContext context;
     private final ConsumerPorts ports;
-    private final Groups groups;
     private final StoredConsumerGroup stored;
-    private final GroupLog log;
-    private final Liveness liveness;
     private final Patterns patterns = new Patterns(this);
     private final Targets targets;
+    private final BiConsumer<ConsumerGroup, Map<String, String>> onExpired;
 
     /**
      * Continues a group from the log. This coordinator has heard no member yet, so all sessions start now.
@@ -78,13 +66,10 @@ final class ConsumerGroup implements Group {
             ConsumerPorts ports,
             Groups groups,
             BiConsumer<ConsumerGroup, Map<String, String>> onExpired) {
-        this.id = id;
-        this.context = context;
+        super(id, context, groups, GroupMetric.CONSUMER_REBALANCES);
         this.ports = ports;
-        this.groups = groups;
+        this.onExpired = onExpired;
         this.stored = Objects.requireNonNull(context.stored().consumerGroup(id));
-        this.log = new GroupLog(context.journal());
-        this.liveness = new Liveness(context, expired -> onExpired.accept(this, expired));
         this.targets = new Targets(this);
         stored.members().forEach((memberId, member) -> {
             renew(memberId);
@@ -113,10 +98,6 @@ final class ConsumerGroup implements Group {
 
     StoredConsumerGroup stored() {
         return stored;
-    }
-
-    GroupLog log() {
-        return log;
     }
 
     Liveness liveness() {
@@ -149,10 +130,6 @@ final class ConsumerGroup implements Group {
             throw new ApiException(ErrorCode.FENCED_INSTANCE_ID, "another member has taken over this instance id");
         }
         return member(memberId);
-    }
-
-    static ApiException unknownMember() {
-        return new ApiException(ErrorCode.UNKNOWN_MEMBER_ID, "the group has no such member");
     }
 
     /** @throws ApiException GROUP_MAX_SIZE_REACHED */
@@ -239,18 +216,11 @@ final class ConsumerGroup implements Group {
         });
     }
 
-    /** Appends records that make the targets out of date, in one batch with the next epoch. */
-    void raiseEpoch(List<GroupRecord> records, String reason) {
-        raiseEpoch(records, List.of(), reason);
-    }
-
-    private void raiseEpoch(List<GroupRecord> records, List<GroupRecord> last, String reason) {
+    @Override
+    protected List<GroupRecord> withNextEpoch(List<GroupRecord> records) {
         List<GroupRecord> batch = new ArrayList<>(opened(records));
         batch.add(new Epoch(id, new ConsumerGroupMetadataValue(stored.epoch() + 1, stored.topicsHash())));
-        batch.addAll(last);
-        log.append(batch);
-        context.metrics().increment(GroupMetric.CONSUMER_REBALANCES);
-        LOG.info("{} epoch {}: {}", this, stored.epoch(), reason);
+        return batch;
     }
 
     /**
@@ -309,29 +279,17 @@ final class ConsumerGroup implements Group {
         List<GroupRecord> records = new ArrayList<>();
         leaving.keySet().forEach(memberId -> addTombstones(memberId, records));
         addUnusedPatterns(leaving.keySet(), "", records);
-        List<GroupRecord> last = leaving.size() == stored.size() ? List.of(placeholder()) : List.of();
-        raiseEpoch(records, last, "removes " + describe(leaving));
-        leaving.keySet().forEach(liveness::forget);
+        remove(leaving, records, leaving.size() == stored.size() ? List.of(placeholder()) : List.of());
+    }
+
+    @Override
+    protected void onExpired(Map<String, String> expired) {
+        onExpired.accept(this, expired);
+    }
+
+    @Override
+    protected void onRemoved() {
         patterns.dropUnused();
-        unloadIfEmpty();
-    }
-
-    /** Members with their reasons, for the broker's log. */
-    static String describe(Map<String, String> members) {
-        return members.entrySet().stream()
-                .map(member -> "member " + LogSafe.safe(member.getKey()) + ": " + member.getValue())
-                .collect(Collectors.joining("; "));
-    }
-
-    void unloadIfEmpty() {
-        if (isEmpty()) {
-            unload();
-        }
-    }
-
-    void unload() {
-        end(ErrorCode.NONE);
-        groups.remove(id, this);
     }
 
     GroupRecord placeholder() {
@@ -403,10 +361,9 @@ final class ConsumerGroup implements Group {
         }
     }
 
-    /** No request is parked but in the journal, which answers it. */
     @Override
     public void end(ErrorCode reason) {
-        liveness.stop();
+        super.end(reason);
         patterns.stop();
     }
 

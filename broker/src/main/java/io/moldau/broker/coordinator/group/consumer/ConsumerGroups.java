@@ -2,9 +2,12 @@ package io.moldau.broker.coordinator.group.consumer;
 
 import io.moldau.broker.coordinator.group.classic.ClassicGroups;
 import io.moldau.broker.coordinator.group.common.GroupErrors;
+import io.moldau.broker.coordinator.group.common.GroupKind;
 import io.moldau.broker.coordinator.group.common.Groups;
 import io.moldau.broker.coordinator.group.common.ShardContext;
+import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.StoredConsumerGroup;
+import io.moldau.broker.coordinator.group.record.StoredGroups;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.LogSafe;
@@ -12,6 +15,8 @@ import io.moldau.protocol.message.ConsumerGroupDescribeResponse;
 import io.moldau.protocol.message.ConsumerGroupHeartbeatResponse;
 import io.moldau.protocol.message.OffsetFetchRequest;
 import io.moldau.protocol.runtime.Loop;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,11 +27,11 @@ import org.slf4j.LoggerFactory;
  * are in {@link Groups}. Every method runs on the partition's loop and passes on its response once, now or later, on
  * that loop.
  */
-public final class ConsumerGroups {
+public final class ConsumerGroups implements GroupKind {
     private static final Logger LOG = LoggerFactory.getLogger(ConsumerGroups.class);
 
     /** Kafka's name for this type of group. */
-    public static final String TYPE = "consumer";
+    public static final String TYPE = StoredGroups.CONSUMER;
 
     private static final int RETRY_MS = 1_000;
 
@@ -47,14 +52,35 @@ public final class ConsumerGroups {
         this.classicMembers = new ClassicMembers(context, groups, classic, conversions);
     }
 
-    /** Loads every group that has members in the log. */
+    @Override
+    public String type() {
+        return TYPE;
+    }
+
+    @Override
+    public List<String> ids() {
+        return context.stored().withConsumerRecords().stream()
+                .filter(id -> context.stored().consumerGroup(id) != null)
+                .toList();
+    }
+
+    private StoredConsumerGroup stored(String id) {
+        return Objects.requireNonNull(context.stored().consumerGroup(id));
+    }
+
+    @Override
+    public int epoch(String id) {
+        return stored(id).epoch();
+    }
+
+    @Override
+    public List<GroupRecord> tombstones(String id) {
+        return context.stored().generationTombstones(id);
+    }
+
+    @Override
     public void restore() {
-        for (String id : context.stored().withConsumerRecords()) {
-            StoredConsumerGroup stored = context.stored().consumerGroup(id);
-            if (stored != null && stored.size() > 0) {
-                conversions.load(id);
-            }
-        }
+        ids().stream().filter(id -> stored(id).size() > 0).forEach(conversions::load);
         tidy();
     }
 
@@ -62,6 +88,7 @@ public final class ConsumerGroups {
      * Deletes the records that are left over. While the feature is off it ends the consumer protocol in all groups,
      * because a Kafka broker may be their next coordinator. Repeats what the log refuses.
      */
+    @Override
     public void tidy() {
         stop();
         try {
@@ -78,7 +105,7 @@ public final class ConsumerGroups {
         }
     }
 
-    /** Repeats nothing any more. */
+    @Override
     public void stop() {
         if (retry != null) {
             retry.cancel();
@@ -99,7 +126,7 @@ public final class ConsumerGroups {
     /** Describes a group, without the authorized operations; GROUP_ID_NOT_FOUND for any of another type. */
     public void describe(String id, Consumer<ConsumerGroupDescribeResponse.DescribedGroup> reply) {
         context.loop().assertOnLoop();
-        ConsumerGroupDescribeResponse.DescribedGroup found = find(id);
+        ConsumerGroupDescribeResponse.DescribedGroup found = describe(id);
         ConsumerGroupDescribeResponse.DescribedGroup described = found != null
                 ? found
                 : refusal(
@@ -109,6 +136,16 @@ public final class ConsumerGroups {
         context.journal()
                 .awaitReplicated(error -> reply.accept(
                         error == ErrorCode.NONE ? described : refusal(id, GroupErrors.ofReading(error), null)));
+    }
+
+    /** Null for a group of another type. */
+    @Override
+    public ConsumerGroupDescribeResponse.@Nullable DescribedGroup describe(String id) {
+        StoredConsumerGroup stored = context.stored().consumerGroup(id);
+        return stored == null
+                ? null
+                : ConsumerGroupViews.describe(
+                        id, stored, ports.settings().apply(id), ports.image().get());
     }
 
     /** The description of a group that cannot be described. */
@@ -122,9 +159,11 @@ public final class ConsumerGroups {
     }
 
     static ApiException notFound(ShardContext context, Groups groups, String id) {
-        if (context.stored().shareGroup(id) != null) {
+        if (context.stored().isReserved(id)) {
             return new ApiException(
-                    ErrorCode.GROUP_ID_NOT_FOUND, "the group " + LogSafe.safe(id) + " is a share group");
+                    ErrorCode.GROUP_ID_NOT_FOUND,
+                    "the group " + LogSafe.safe(id) + " is a "
+                            + context.stored().typeOf(id) + " group");
         }
         boolean isClassic = groups.find(id) != null || context.stored().contains(id);
         return new ApiException(
@@ -132,24 +171,13 @@ public final class ConsumerGroups {
                 "the group " + LogSafe.safe(id) + (isClassic ? " uses the classic protocol" : " does not exist"));
     }
 
-    /** The description of a group of this type, which may include records that are not replicated; null for others. */
-    public ConsumerGroupDescribeResponse.@Nullable DescribedGroup find(String id) {
-        StoredConsumerGroup stored = context.stored().consumerGroup(id);
-        return stored == null
-                ? null
-                : ConsumerGroupViews.describe(
-                        id, stored, ports.settings().apply(id), ports.image().get());
-    }
-
-    /** The error for a client that fetches offsets, or NONE; a group of another type has none. */
+    @Override
     public ErrorCode validateFetch(OffsetFetchRequest.OffsetFetchRequestGroup request) {
-        StoredConsumerGroup stored = context.stored().consumerGroup(request.groupId());
-        return stored == null
-                ? ErrorCode.NONE
-                : OffsetFencing.ofFetch(stored, request.memberId(), request.memberEpoch());
+        return OffsetFencing.ofFetch(stored(request.groupId()), request.memberId(), request.memberEpoch());
     }
 
-    /** The error for a member that commits to a group that does not exist: Kafka 4's while the feature is on. */
+    /** Kafka 4's error while the feature is on. */
+    @Override
     public ErrorCode commitToUnknownGroup(int version, boolean inTransaction) {
         if (inTransaction && version >= OffsetFencing.MEMBER_EPOCH_IN_TRANSACTION_SINCE) {
             return ErrorCode.GROUP_ID_NOT_FOUND;

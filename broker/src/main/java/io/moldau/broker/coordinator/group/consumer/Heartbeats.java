@@ -76,7 +76,7 @@ final class Heartbeats {
         if (groups.find(id) instanceof ConsumerGroup group) {
             return group;
         }
-        if (context.stored().shareGroup(id) != null) {
+        if (context.stored().isReserved(id)) {
             throw ConsumerGroups.notFound(context, groups, id);
         }
         boolean isEmpty = groups.find(id) == null && context.stored().consumerGroup(id) != null;

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,11 @@ import org.jspecify.annotations.Nullable;
  * its generation and all its offsets have tombstones. Replay costs one or two look-ups per record.
  */
 public final class StoredGroups implements CoordinatorState<GroupRecord> {
+
+    // Kafka's names for the types of group.
+    public static final String CLASSIC = "classic";
+    public static final String CONSUMER = "consumer";
+    public static final String SHARE = "share";
 
     private final Map<String, StoredGroup> groups = new HashMap<>();
 
@@ -126,6 +132,33 @@ public final class StoredGroups implements CoordinatorState<GroupRecord> {
                 offsets.remove(tombstone.group());
             }
         }
+    }
+
+    /** The type of a group, whether or not this broker serves that type; classic for an unknown group. */
+    public String typeOf(String group) {
+        if (shareGroup(group) != null) {
+            return SHARE;
+        }
+        return consumerGroup(group) == null ? CLASSIC : CONSUMER;
+    }
+
+    /** Whether the id belongs to a group that no member of the classic or the consumer protocol may join. */
+    public boolean isReserved(String group) {
+        String type = typeOf(group);
+        return !type.equals(CLASSIC) && !type.equals(CONSUMER);
+    }
+
+    /** Whether there is a group of any type with this id. */
+    public boolean exists(String group) {
+        return contains(group) || isReserved(group);
+    }
+
+    /** The tombstones of a group's generation and of its records of the consumer protocol; none without a generation. */
+    public List<GroupRecord> generationTombstones(String group) {
+        return groups.containsKey(group)
+                ? Stream.concat(Stream.of(new GroupTombstone(group)), consumerTombstones(group).stream())
+                        .toList()
+                : List.of();
     }
 
     /** The latest generation of a group, or null if it never had one. */

@@ -1,10 +1,8 @@
 package io.moldau.broker.coordinator.group.share;
 
-import io.moldau.broker.coordinator.group.common.Group;
-import io.moldau.broker.coordinator.group.common.GroupLog;
+import io.moldau.broker.coordinator.group.common.EpochGroup;
 import io.moldau.broker.coordinator.group.common.GroupMetric;
 import io.moldau.broker.coordinator.group.common.Groups;
-import io.moldau.broker.coordinator.group.common.Liveness;
 import io.moldau.broker.coordinator.group.common.ShardContext;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.PartitionId;
@@ -39,17 +37,12 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One share group that has members. Two members may fetch from one partition, so none waits for another to give one
- * up, and the targets are only in memory: the next coordinator derives them from what the members have received. Each
- * change is a write to the log, which throws {@link ApiException} if the log refuses it, and leaves a state from which
- * the next heartbeat continues.
+ * up, and the targets are only in memory: the next coordinator derives them from what the members have received.
  */
-final class ShareGroup implements Group {
-    private static final Logger LOG = LoggerFactory.getLogger(ShareGroup.class);
+final class ShareGroup extends EpochGroup {
 
     /** A member whose connection is closed is still awaited for this many heartbeats. */
     private static final int MISSED_HEARTBEATS = 3;
@@ -60,13 +53,8 @@ final class ShareGroup implements Group {
     /** The assignor pauses a millisecond for each so many subscriptions and partitions. */
     private static final int ASSIGNED_PER_MS = 1_000;
 
-    private final String id;
-    private final ShardContext context;
     private final ShareGroupPorts ports;
-    private final Groups groups;
     private final StoredShareGroup stored;
-    private final GroupLog log;
-    private final Liveness liveness;
 
     /** By member; null until this coordinator has assigned. */
     private @Nullable Map<String, SortedSet<PartitionId>> targets;
@@ -81,22 +69,14 @@ final class ShareGroup implements Group {
 
     /** Continues a group from the log. This coordinator has heard no member yet, so all sessions start now. */
     ShareGroup(String id, StoredShareGroup stored, ShardContext context, ShareGroupPorts ports, Groups groups) {
-        this.id = id;
+        super(id, context, groups, GroupMetric.SHARE_REBALANCES);
         this.stored = stored;
-        this.context = context;
         this.ports = ports;
-        this.groups = groups;
-        this.log = new GroupLog(context.journal());
-        this.liveness = new Liveness(context, this::removeIfPossible);
         ShareSettings settings = ports.settings().apply(id);
         for (String memberId : stored.members().keySet()) {
             liveness.renew(memberId, settings.sessionTimeoutMs());
             liveness.expect(memberId, settings.heartbeatIntervalMs());
         }
-    }
-
-    GroupLog log() {
-        return log;
     }
 
     ShareGroupHeartbeatResponse beat(ShareHeartbeat call) {
@@ -147,17 +127,12 @@ final class ShareGroup implements Group {
         return member;
     }
 
-    static ApiException unknownMember() {
-        return new ApiException(ErrorCode.UNKNOWN_MEMBER_ID, "the group has no such member");
-    }
-
-    private void raiseEpoch(List<GroupRecord> records, String reason) {
+    @Override
+    protected List<GroupRecord> withNextEpoch(List<GroupRecord> records) {
         List<GroupRecord> batch = new ArrayList<>(records);
         batch.add(
                 new Epochs(id, new ShareEpochValue(epoch() + 1, stored.epochs().assignmentEpoch())));
-        log.append(batch);
-        context.metrics().increment(GroupMetric.SHARE_REBALANCES);
-        LOG.info("{} epoch {}: {}", this, epoch(), reason);
+        return batch;
     }
 
     private boolean isOutdated() {
@@ -307,30 +282,26 @@ final class ShareGroup implements Group {
     void dismiss(String reason) {
         Map<String, String> all = new TreeMap<>();
         stored.members().keySet().forEach(memberId -> all.put(memberId, reason));
-        removeIfPossible(all);
+        onExpired(all);
     }
 
-    private void removeIfPossible(Map<String, String> reasons) {
+    @Override
+    protected void onExpired(Map<String, String> reasons) {
         try {
             reasons.forEach(this::remove);
         } catch (ApiException e) {
-            LOG.warn("{}: failed to remove members, and tries again: {}", this, e.error());
+            logger.warn("{}: failed to remove members, and tries again: {}", this, e.error());
         }
+    }
+
+    private void remove(String memberId, String reason) {
+        remove(Map.of(memberId, reason), List.of(new Member(id, memberId, null)), List.of());
     }
 
     /** Members tend to go one after another, and each leaves partitions from which no member may fetch. */
-    private void remove(String memberId, String reason) {
-        raiseEpoch(List.of(new Member(id, memberId, null)), "removes member " + LogSafe.safe(memberId) + ": " + reason);
-        liveness.forget(memberId);
+    @Override
+    protected void onRemoved() {
         unsettledUntilMs = context.nowMs() + 2L * ports.settings().apply(id).heartbeatIntervalMs();
-        unloadIfEmpty();
-    }
-
-    void unloadIfEmpty() {
-        if (isEmpty()) {
-            liveness.stop();
-            groups.remove(id, this);
-        }
     }
 
     @Override
@@ -377,12 +348,6 @@ final class ShareGroup implements Group {
     /** Members repeat their heartbeats, and sessions expire again. */
     @Override
     public void retryStoring() {}
-
-    /** No request is parked but in the journal, which answers it. */
-    @Override
-    public void end(ErrorCode reason) {
-        liveness.stop();
-    }
 
     @Override
     public String toString() {

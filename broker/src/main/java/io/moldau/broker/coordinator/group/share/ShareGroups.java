@@ -1,12 +1,15 @@
 package io.moldau.broker.coordinator.group.share;
 
+import io.moldau.broker.coordinator.group.GroupShard;
 import io.moldau.broker.coordinator.group.common.Group;
 import io.moldau.broker.coordinator.group.common.GroupErrors;
+import io.moldau.broker.coordinator.group.common.GroupKind;
 import io.moldau.broker.coordinator.group.common.GroupLog;
 import io.moldau.broker.coordinator.group.common.Groups;
 import io.moldau.broker.coordinator.group.common.ShardContext;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.ShareGroupRecord;
+import io.moldau.broker.coordinator.group.record.StoredGroups;
 import io.moldau.broker.coordinator.group.record.StoredShareGroup;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.TopicMetadata;
@@ -21,6 +24,7 @@ import io.moldau.protocol.message.ShareGroupHeartbeatResponse;
 import io.moldau.protocol.message.ShareMemberValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,23 +35,81 @@ import org.slf4j.LoggerFactory;
  * Loads the share groups of a shard, and handles the requests about their members. Only those with members are in
  * {@link Groups}. Every method runs on the partition's loop and passes on its response once, now or later, on that loop.
  */
-public final class ShareGroups {
+public final class ShareGroups implements GroupKind {
     private static final Logger LOG = LoggerFactory.getLogger(ShareGroups.class);
 
     /** Kafka's name for this type of group, and for its protocol. */
-    public static final String TYPE = "share";
+    public static final String TYPE = StoredGroups.SHARE;
 
     private final ShardContext context;
     private final ShareGroupPorts ports;
     private final Groups groups;
+    private final ShareStates states;
+    private final ShareOffsets offsets;
 
     public ShareGroups(ShardContext context, ShareGroupPorts ports, Groups groups) {
         this.context = context;
         this.ports = ports;
         this.groups = groups;
+        this.states = new ShareStates(context, ports.image());
+        this.offsets = new ShareOffsets(context, groups, this);
     }
 
-    /** Loads every group that has members in the log; after the groups of the other types. */
+    /** The share groups of a shard whose coordinator has registered this kind. */
+    public static ShareGroups of(GroupShard shard) {
+        return shard.kind(ShareGroups.class);
+    }
+
+    /** Keeps the delivery states for the leaders of the partitions. */
+    public ShareStates states() {
+        return states;
+    }
+
+    /** Handles administrators' requests about offsets. */
+    public ShareOffsets offsets() {
+        return offsets;
+    }
+
+    @Override
+    public String type() {
+        return TYPE;
+    }
+
+    @Override
+    public List<String> ids() {
+        return context.stored().shareGroupIds();
+    }
+
+    private StoredShareGroup stored(String id) {
+        return Objects.requireNonNull(context.stored().shareGroup(id));
+    }
+
+    @Override
+    public int epoch(String id) {
+        return stored(id).epochs().epoch();
+    }
+
+    @Override
+    public boolean hasOffsets() {
+        return false;
+    }
+
+    /** The group's own tombstone is the last, so that a deletion that is cut short can be repeated. */
+    @Override
+    public List<GroupRecord> tombstones(String id) {
+        List<GroupRecord> records =
+                new ArrayList<>(context.stored().shareStates().tombstones(id));
+        stored(id).members().keySet().forEach(member -> records.add(new ShareGroupRecord.Member(id, member, null)));
+        records.add(new ShareGroupRecord.Epochs(id, null));
+        return records;
+    }
+
+    @Override
+    public List<GroupRecord> orphans(Map<String, Long> deletedAtMs) {
+        return states.orphans(deletedAtMs);
+    }
+
+    @Override
     public void restore() {
         context.stored().withShareRecords().forEach((id, stored) -> {
             if (isOfOtherType(id)) {
@@ -68,6 +130,7 @@ public final class ShareGroups {
     }
 
     /** Removes all members while the feature is off. The groups stay, with their delivery state. */
+    @Override
     public void tidy() {
         if (ports.isOff()) {
             for (Group group : groups.all()) {
@@ -79,8 +142,7 @@ public final class ShareGroups {
     }
 
     private ShareGroup load(String id) {
-        StoredShareGroup stored = Objects.requireNonNull(context.stored().shareGroup(id));
-        ShareGroup group = new ShareGroup(id, stored, context, ports, groups);
+        ShareGroup group = new ShareGroup(id, stored(id), context, ports, groups);
         groups.add(id, group);
         return group;
     }
@@ -90,7 +152,7 @@ public final class ShareGroups {
         Group group = groups.find(id);
         return group != null
                 ? !(group instanceof ShareGroup)
-                : context.stored().contains(id)
+                : (context.stored().exists(id) && !context.stored().typeOf(id).equals(TYPE))
                         || context.stored().pendingOffsets().stream()
                                 .anyMatch(offset -> offset.group().equals(id));
     }
@@ -100,7 +162,7 @@ public final class ShareGroups {
      *
      * @throws ApiException GROUP_ID_NOT_FOUND if a group of another type has the id
      */
-    public List<GroupRecord> creation(String id) {
+    List<GroupRecord> creation(String id) {
         if (isOfOtherType(id)) {
             throw notFound(id);
         }
@@ -110,7 +172,7 @@ public final class ShareGroups {
     }
 
     /** The error for an id that no share group has. */
-    public ApiException notFound(String id) {
+    ApiException notFound(String id) {
         return new ApiException(
                 ErrorCode.GROUP_ID_NOT_FOUND,
                 "the group " + LogSafe.safe(id) + (isOfOtherType(id) ? " is not a share group" : " does not exist"));
@@ -153,7 +215,7 @@ public final class ShareGroups {
     /** Describes a group, without the authorized operations; GROUP_ID_NOT_FOUND for any of another type. */
     public void describe(String id, Consumer<DescribedGroup> reply) {
         context.loop().assertOnLoop();
-        DescribedGroup found = find(id);
+        DescribedGroup found = describe(id);
         DescribedGroup described = found != null
                 ? found
                 : refusal(id, ErrorCode.GROUP_ID_NOT_FOUND, notFound(id).getMessage());
@@ -162,17 +224,9 @@ public final class ShareGroups {
                         error == ErrorCode.NONE ? described : refusal(id, GroupErrors.ofReading(error), null)));
     }
 
-    /** The description of a group that cannot be described. */
-    public static DescribedGroup refusal(String id, ErrorCode error, @Nullable String message) {
-        return DescribedGroup.builder()
-                .groupId(id)
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
-    }
-
-    /** The description of a share group, which may include records that are not replicated; null for others. */
-    public @Nullable DescribedGroup find(String id) {
+    /** Null for a group of another type. */
+    @Override
+    public @Nullable DescribedGroup describe(String id) {
         StoredShareGroup stored = context.stored().shareGroup(id);
         if (stored == null) {
             return null;
@@ -187,6 +241,15 @@ public final class ShareGroups {
                 .members(stored.members().entrySet().stream()
                         .map(member -> describe(member.getKey(), member.getValue(), image))
                         .toList())
+                .build();
+    }
+
+    /** The description of a group that cannot be described. */
+    public static DescribedGroup refusal(String id, ErrorCode error, @Nullable String message) {
+        return DescribedGroup.builder()
+                .groupId(id)
+                .errorCode(error.code())
+                .errorMessage(message)
                 .build();
     }
 

@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ShareGroupsTest {
     private static final GroupCaller CALLER = new GroupCaller("client", "/127.0.0.1", 1);
 
-    private final GroupFixture fixture = new GroupFixture();
+    private final GroupFixture fixture = ShareCoordinator.fixture();
     private final Worker ann = new Worker("ann");
     private final Worker bob = new Worker("bob");
 
@@ -72,7 +72,7 @@ class ShareGroupsTest {
                     new ShareGroupHeartbeatRequest(GROUP, id, sentEpoch, null, topics), CALLER, () -> isConnected);
             call.check();
             Reply<ShareGroupHeartbeatResponse> reply = new Reply<>();
-            fixture.loop.call(() -> fixture.shard.shareGroups().heartbeat(call, reply));
+            fixture.loop.call(() -> ShareGroups.of(fixture.shard).heartbeat(call, reply));
             return reply;
         }
 
@@ -115,7 +115,7 @@ class ShareGroupsTest {
 
     private void level(int level) {
         fixture.cluster.features = FinalizedFeatures.of(Map.of(Feature.SHARE, level, Feature.GROUPS, 1));
-        fixture.loop.call(() -> fixture.shard.shareGroups().tidy());
+        fixture.loop.call(() -> fixture.shard.tidy());
     }
 
     private void joinBoth() {
@@ -124,7 +124,7 @@ class ShareGroupsTest {
 
     private DescribedGroup describe() {
         Reply<DescribedGroup> reply = new Reply<>();
-        fixture.loop.call(() -> fixture.shard.shareGroups().describe(GROUP, reply));
+        fixture.loop.call(() -> ShareGroups.of(fixture.shard).describe(GROUP, reply));
         return reply.get();
     }
 

@@ -1,9 +1,10 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.coordinator.Journal;
 import io.moldau.broker.coordinator.TransactionalProducer;
+import io.moldau.broker.coordinator.group.Reply;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.GroupRecord.OffsetTombstone;
 import io.moldau.protocol.api.ErrorCode;

@@ -1,13 +1,13 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.share;
 
 import io.moldau.broker.coordinator.group.common.GroupErrors;
 import io.moldau.broker.coordinator.group.common.Groups;
 import io.moldau.broker.coordinator.group.common.ShardContext;
+import io.moldau.broker.coordinator.group.common.Tombstones;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.ShareStateRecord;
 import io.moldau.broker.coordinator.group.record.StoredShareGroup;
 import io.moldau.broker.coordinator.group.record.StoredShareState;
-import io.moldau.broker.coordinator.group.share.ShareGroups;
 import io.moldau.broker.coordinator.sharestate.SharePartitionKey;
 import io.moldau.broker.coordinator.sharestate.ShareState;
 import io.moldau.protocol.api.ApiException;

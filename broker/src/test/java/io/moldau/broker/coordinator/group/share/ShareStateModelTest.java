@@ -1,11 +1,13 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.share;
 
 import static io.moldau.broker.coordinator.group.GroupFixture.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.coordinator.group.ShareOffsets.Reset;
+import io.moldau.broker.coordinator.group.GroupFixture;
+import io.moldau.broker.coordinator.group.Replays;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.StoredShareStates;
+import io.moldau.broker.coordinator.group.share.ShareOffsets.Reset;
 import io.moldau.broker.coordinator.sharestate.RecordState;
 import io.moldau.broker.coordinator.sharestate.SharePartitionKey;
 import io.moldau.broker.coordinator.sharestate.ShareState;
@@ -59,7 +61,7 @@ class ShareStateModelTest {
     }
 
     private static final class Model implements StateChannel {
-        private final GroupFixture fixture = new GroupFixture();
+        private final GroupFixture fixture = ShareCoordinator.fixture();
         private final SplittableRandom random;
         private final List<SharePartitionKey> keys = new ArrayList<>();
         private final List<ShareStateStore> stores = new ArrayList<>();
@@ -106,9 +108,10 @@ class ShareStateModelTest {
         @Override
         public void send(int to, List<StateCall> calls, Consumer<List<StateReply>> done) {
             if (fails(5)) {
-                travel(() -> fixture.shard.shareStates().apply(calls, unheard -> {}));
+                travel(() -> ShareGroups.of(fixture.shard).states().apply(calls, unheard -> {}));
             }
-            travel(() -> fixture.shard.shareStates().apply(calls, replies -> travel(() -> done.accept(replies))));
+            travel(() ->
+                    ShareGroups.of(fixture.shard).states().apply(calls, replies -> travel(() -> done.accept(replies))));
         }
 
         private boolean fails(int oneIn) {
@@ -241,8 +244,8 @@ class ShareStateModelTest {
             switch (random.nextInt(3)) {
                 case 0 -> reset(List.of(new Reset("jobs", keys.get(0).topicId(), random.nextInt(2), 0)));
                 case 1 ->
-                    fixture.shard
-                            .shareOffsets()
+                    ShareGroups.of(fixture.shard)
+                            .offsets()
                             .delete(GROUP, Set.of(keys.get(0).topicId()), (ids, error) -> {});
                 default -> {
                     fixture.shard.deleteGroup(GROUP, error -> {});
@@ -253,7 +256,7 @@ class ShareStateModelTest {
 
         private void reset(List<Reset> resets) {
             fixture.journal.refuse(null);
-            fixture.shard.shareOffsets().reset(GROUP, resets, error -> {});
+            ShareGroups.of(fixture.shard).offsets().reset(GROUP, resets, error -> {});
         }
 
         /** The next coordinator has the replicated records and perhaps more, compacted up to any point. */

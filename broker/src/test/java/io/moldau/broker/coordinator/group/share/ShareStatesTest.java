@@ -1,11 +1,13 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.share;
 
 import static io.moldau.broker.coordinator.group.GroupFixture.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.coordinator.group.ShareOffsets.Reset;
+import io.moldau.broker.coordinator.group.GroupFixture;
+import io.moldau.broker.coordinator.group.Reply;
 import io.moldau.broker.coordinator.group.record.ShareStateRecord;
 import io.moldau.broker.coordinator.group.record.StoredShareState;
+import io.moldau.broker.coordinator.group.share.ShareOffsets.Reset;
 import io.moldau.broker.coordinator.sharestate.SharePartitionKey;
 import io.moldau.broker.coordinator.sharestate.ShareState;
 import io.moldau.broker.coordinator.sharestate.ShareStateStore.Loaded;
@@ -21,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 @NullUnmarked
 class ShareStatesTest {
-    private final GroupFixture fixture = new GroupFixture();
+    private final GroupFixture fixture = ShareCoordinator.fixture();
     private SharePartitionKey key;
     private long reads;
 
@@ -38,7 +40,7 @@ class ShareStatesTest {
 
     private Reply<List<StateReply>> send(StateCall... calls) {
         Reply<List<StateReply>> reply = new Reply<>();
-        fixture.loop.call(() -> fixture.shard.shareStates().apply(List.of(calls), reply));
+        fixture.loop.call(() -> ShareGroups.of(fixture.shard).states().apply(List.of(calls), reply));
         return reply;
     }
 
@@ -64,8 +66,8 @@ class ShareStatesTest {
 
     private ErrorCode reset(List<Reset> resets) {
         Reply<ErrorCode> reply = new Reply<>();
-        fixture.loop.call(() -> fixture.shard
-                .shareOffsets()
+        fixture.loop.call(() -> ShareGroups.of(fixture.shard)
+                .offsets()
                 .reset(GROUP, resets, error -> reply.accept(error == null ? ErrorCode.NONE : error.error())));
         return reply.get();
     }

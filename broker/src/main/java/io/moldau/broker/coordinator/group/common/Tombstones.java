@@ -1,4 +1,4 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.common;
 
 import io.moldau.broker.coordinator.Journal;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
@@ -11,9 +11,9 @@ import java.util.function.Consumer;
  * Appends any number of tombstones, in batches that are small enough for the log. Stops at the first batch that the log
  * refuses; the tombstones before it stay valid.
  */
-final class Tombstones {
+public final class Tombstones {
 
-    static final int BATCH = 500;
+    public static final int BATCH = 500;
 
     private final Consumer<ErrorCode> onReplicated;
     private int unanswered = 1;
@@ -29,7 +29,8 @@ final class Tombstones {
      * @param onReplicated runs once: with NONE when every in-sync replica has all records, otherwise with the first
      *     error
      */
-    static void append(Journal<GroupRecord> journal, List<GroupRecord> records, Consumer<ErrorCode> onReplicated) {
+    public static void append(
+            Journal<GroupRecord> journal, List<GroupRecord> records, Consumer<ErrorCode> onReplicated) {
         Tombstones run = new Tombstones(onReplicated);
         for (int from = 0; from < records.size() && run.failure == ErrorCode.NONE; from += BATCH) {
             run.unanswered++;
@@ -40,7 +41,7 @@ final class Tombstones {
     }
 
     /** How many of the records are tombstones of offsets. */
-    static long countOffsets(List<GroupRecord> records) {
+    public static long countOffsets(List<GroupRecord> records) {
         return records.stream().filter(OffsetTombstone.class::isInstance).count();
     }
 

@@ -1,4 +1,4 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.share;
 
 import io.moldau.broker.coordinator.group.common.GroupErrors;
 import io.moldau.broker.coordinator.group.common.ShardContext;
@@ -41,6 +41,14 @@ public final class ShareStates {
     ShareStates(ShardContext context, Supplier<MetadataImage> image) {
         this.context = context;
         this.image = image;
+    }
+
+    /** The stored delivery states of every share group of this partition. */
+    public List<Map.Entry<SharePartitionKey, StoredShareState>> all() {
+        context.loop().assertOnLoop();
+        List<Map.Entry<SharePartitionKey, StoredShareState>> all = new ArrayList<>();
+        context.stored().shareStates().forEach((key, stored) -> all.add(Map.entry(key, stored)));
+        return all;
     }
 
     /**
