@@ -35,6 +35,8 @@ class EnumerationTest {
                 "tiered-single:wrong-bucket,run-old-release,lose-store,confirm",
                 "tiered-single:lose-bucket,kill-leader,empty-leader-disk,lose-store",
                 "tiered-single:old-store,old-leader-disk,lead-without-bucket,old-bucket",
+                "tiered-single:lose-bucket,empty-leader-disk,old-leader-disk,run-old-release",
+                "tiered-single:old-bucket,lose-store,empty-leader-disk",
                 "tiered-single:old-store,reassign,old-leader-disk,old-bucket",
                 "tiered-single:clone-writes,old-leader-disk,lead-without-bucket,old-bucket",
                 "tiered-single:kill-leader,empty-leader-disk,lose-store,old-bucket",

@@ -6,6 +6,7 @@ import io.moldau.admin.StoredLog;
 import io.moldau.broker.partition.LostLogs;
 import io.moldau.broker.tier.bucket.Bucket;
 import io.moldau.broker.tier.bucket.TopicFile;
+import io.moldau.broker.tier.watch.TierAlarms;
 import io.moldau.chaos.history.Value;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.report.health.HealthReport;
@@ -87,7 +88,8 @@ final class SequenceRules {
         }
         // A follower keeps what lies below an unordered start of its leader in place, and raises an alarm.
         List<Owed> setAside = skipped.stream()
-                .filter(record -> !isBelowStartOnFollower(record) && !awaitsSweep(record))
+                .filter(record -> !isBelowStartOnFollower(record) && !isBelowStartInBucket(record))
+                .filter(record -> !awaitsSweep(record))
                 .filter(record -> blocked.stream().noneMatch(offset -> offset < record.offset()))
                 .toList();
         requireListed(setAside);
@@ -127,6 +129,13 @@ final class SequenceRules {
         return record.offset() < world.replicas().startOffset(ID)
                 && cluster.followers().stream()
                         .anyMatch(node -> record.places().contains(node.disk().name() + "/" + ID));
+    }
+
+    /** The manifest lists another history below an unordered start, and the alarm names these offsets. */
+    private boolean isBelowStartInBucket(Owed record) {
+        return record.offset() < world.replicas().startOffset(ID)
+                && record.places().stream().anyMatch(place -> place.startsWith(Bucket.TOPICS) && place.endsWith("/"))
+                && cluster.hasAlarm(TierAlarms.LOST);
     }
 
     private void requireStored(List<Owed> owed) {

@@ -121,8 +121,8 @@ public final class StartCheck implements Duty {
         var offsets =
                 new OffsetRange(from, Math.min(manifest.endOffset(), log.head().firstStoredOffset()));
         if (!precedesLog(manifest, offsets.end())) {
-            return failedFuture(
-                    new IOException("the bucket's " + offsets + " have other leader epochs than the log, and no"
+            return failedFuture(new LostRecordsException(
+                    "the bucket's " + offsets + " have other leader epochs than the log, and no"
                             + " order has deleted them. Elect another replica, or delete the records before offset "
                             + offsets.end()));
         }
