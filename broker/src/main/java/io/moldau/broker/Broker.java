@@ -5,6 +5,7 @@ import io.moldau.broker.api.configs.TieringRules;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.coordinator.group.GroupShard;
 import io.moldau.broker.jobs.Jobs;
+import io.moldau.broker.listeners.LiveListeners;
 import io.moldau.broker.log.store.OpeningProgress;
 import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.metadata.MetadataCache;
@@ -18,11 +19,8 @@ import io.moldau.broker.security.SecurityView;
 import io.moldau.broker.security.acl.AuthorizerPort;
 import io.moldau.broker.security.acl.PluginAuthorizer;
 import io.moldau.broker.snapshot.Snapshots;
+import io.moldau.broker.startup.StartupSteps;
 import io.moldau.broker.telemetry.ClientMetrics;
-import io.moldau.broker.tier.bucket.Bucket;
-import io.moldau.broker.tier.bucket.ObjectStore;
-import io.moldau.broker.tier.watch.TopicInBucket;
-import io.moldau.broker.tier.writer.WriterGuard;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
 import io.moldau.config.RemoteConfig;
@@ -61,7 +59,6 @@ public final class Broker {
     private final ReplicationGraph replication;
     private final LogGraph logs;
     private final ControlPlane control;
-    private final RelationGraph relations;
     private final FeatureLevels features;
     private final SocketServer server;
     private final LiveListeners listeners;
@@ -89,9 +86,16 @@ public final class Broker {
         Partitions partitions = replication.partitions();
         this.logs = new LogGraph(context, feed, store, partitions);
         this.features = FeatureLevels.follow(
-                ports.store(), context.metadata(), context.configs().broker(), ports.bucket() != null);
+                ports.store(),
+                context.metadata(),
+                context.configs().broker(),
+                ports.parts().hasBucket());
         this.control = new ControlPlane(
-                context, partitions, logs.replicas(), storeMetrics, TieringRules.of(features, remoteRecords(context)));
+                context,
+                partitions,
+                logs.replicas(),
+                storeMetrics,
+                TieringRules.of(features, ports.parts().remoteRecords(context)));
         replication.reportTo(control);
         this.listeners = new LiveListeners(
                 security.listeners(),
@@ -99,11 +103,10 @@ public final class Broker {
                         context.id(),
                         context.configs().broker(),
                         context.metadata(),
-                        ports.hostName(),
-                        ports.background(),
+                        ports.machine().hostName(),
+                        ports.threads().background(),
                         context.loop(),
                         ports.alarms()));
-        this.relations = new RelationGraph(context);
 
         TransactionGraph transactions = new TransactionGraph(context, partitions, control, features);
         GroupGraph groups = new GroupGraph(context, partitions, transactions, control.creation(), features);
@@ -112,30 +115,27 @@ public final class Broker {
                 security,
                 control,
                 replication,
-                relations,
-                new JobGraph(context, partitions),
+                new JobGraph(context),
                 new ClusterGraph(context, control, security.listeners(), listeners, quorum, features),
                 new RecordGraph(context, replication, transactions, groups),
                 logs,
-                AuditGraph.of(context, replication),
                 groups,
                 transactions));
         quorum.ifPresent(parts::add);
         this.telemetry = TelemetryGraph.of(context);
         parts.add(telemetry);
-        parts.add(new ShareGraph(context, partitions, groups, control.creation(), features));
         parts.add(PluginGraph.of(context));
-        WriterGuard guard = TierGraph.guardOf(context, features);
-        parts.add(RestoreGraph.of(context, control, relations, security.acls(), features, guard));
-        TierGraph tier = null;
-        if (guard != null) {
-            tier = new TierGraph(
-                    context, guard, replication, features, logs.replicas().lostLogs());
-            parts.add(tier);
-        }
-        parts.add(
-                StrayGraph.of(context, logs, partitions, tier == null ? List::of : tier::shards, control.controller()));
-        parts.add(new TierWatchGraph(context, tier, replication, control.tiering(), logs.growth()));
+        parts.addAll(ports.parts()
+                .plugInto(new OptionalParts.Core(
+                        context,
+                        replication,
+                        logs,
+                        control,
+                        groups,
+                        features,
+                        membership,
+                        security.acls(),
+                        () -> offers(parts, Part::relations))));
 
         List<Coordinators<?>> kinds = offers(parts, Part::coordinators);
         kinds.forEach(kind -> replication.observe(kind::observer));
@@ -153,19 +153,13 @@ public final class Broker {
         RequestHandler dispatcher = new RequestDispatcher(
                 offers(parts, Part::handlers),
                 features::inForce,
-                ports.heapBytes(),
+                ports.machine().heapBytes(),
                 security.acls(),
                 pluginAuthorizer(),
                 new RequestDispatcher.Node(context.clusterId(), context.id()));
         NetworkGraph network = NetworkGraph.of(context, dispatcher, quorum, partitions, metrics);
         this.server = network.server();
         parts.add(network);
-        relations.catalog().registerFixed(() -> offers(parts, Part::relations));
-    }
-
-    private static TieringRules.@Nullable RemoteRecords remoteRecords(BrokerContext context) {
-        ObjectStore store = context.ports().bucket();
-        return store == null ? null : new TopicInBucket(new Bucket(store, context.loop()), context::image)::hasRecords;
     }
 
     private @Nullable PluginAuthorizer pluginAuthorizer() {
@@ -185,7 +179,7 @@ public final class Broker {
      *
      * @param created receives the broker before it opens its logs, so that its start can be watched; on the controller
      *     loop
-     * @return completes when the broker serves clients, or with a {@link StartupException} or {@link
+     * @return completes when the broker serves clients, or with a {@code StartupException} or {@link
      *     java.io.IOException} that says what prevents the start
      */
     public static CompletableFuture<Broker> start(BrokerConfig config, BrokerPorts ports, Consumer<Broker> created) {
@@ -250,9 +244,17 @@ public final class Broker {
         return telemetry.telemetry().metrics();
     }
 
-    /** The state of the cluster as relations. */
-    public RelationGraph relations() {
-        return relations;
+    /**
+     * The part of this type.
+     *
+     * @throws java.util.NoSuchElementException if the broker has none
+     */
+    public <P extends Part> P part(Class<P> type) {
+        return parts.stream()
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findFirst()
+                .orElseThrow();
     }
 
     /** What the HTTP port needs for its TLS and its login. */
@@ -277,12 +279,13 @@ public final class Broker {
     private CompletableFuture<List<Endpoint>> listen() {
         return StartupSteps.ifPresent(
                         quorum, graph -> graph.releasePort(context.configs().broker()))
-                .thenCompose(free -> StartupSteps.inBackground(ports.background(), ports.controllerLoop(), () -> {
-                    List<Endpoint> bound = listeners.open(server);
-                    ports.plugins().start(advertised());
-                    advertised().forEach(each -> exitUnlessAuthorizerStarts(each.listener()));
-                    return bound;
-                }));
+                .thenCompose(free ->
+                        StartupSteps.inBackground(ports.threads().background(), ports.controllerLoop(), () -> {
+                            List<Endpoint> bound = listeners.open(server);
+                            ports.plugins().start(advertised());
+                            advertised().forEach(each -> exitUnlessAuthorizerStarts(each.listener()));
+                            return bound;
+                        }));
     }
 
     /** Otherwise this broker would lead partitions that no client can reach. */
@@ -297,7 +300,7 @@ public final class Broker {
                         (ready, failure) -> {
                             // An authorizer that is closed may cancel its start.
                             if (failure != null && !context.stopping().get()) {
-                                ports.exit().accept(plugin + " has failed to start for listener " + listener);
+                                ports.machine().exit().accept(plugin + " has failed to start for listener " + listener);
                             }
                         },
                         ports.controllerLoop());
@@ -308,17 +311,17 @@ public final class Broker {
         MetadataCache metadata = context.metadata();
         metadata.listen(control.controllerChannel()::onImage);
         metadata.listen(image -> logs.witness().count());
-        relations.rules().start(membership, control.controller());
+        parts.forEach(Part::start);
         BrokerNode node = new BrokerNode(
                         advertised(),
                         config.rack(),
-                        ports.jmxPort(),
+                        ports.machine().jmxPort(),
                         ports.clock().wallMs(),
                         lostWrites)
                 .withKilled(logs.wasKilled())
                 .withHangTimeout(config.hangTimeoutMs())
                 .withBucket(
-                        ports.bucket() == null
+                        !ports.parts().hasBucket()
                                 ? ""
                                 : BrokerAbilities.tokenOf(
                                         RemoteConfig.of(config.settings()).url()));
@@ -339,7 +342,7 @@ public final class Broker {
      */
     public CompletableFuture<Void> stop() {
         context.stopping().set(true);
-        relations.rules().stop();
+        parts.forEach(Part::stop);
         CompletableFuture<Void> handedOver = new CompletableFuture<>();
         ports.controllerLoop().run(() -> control.handOverLeadership(() -> handedOver.complete(null)));
         if (!config.usesZooKeeper()) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param dialer opens connections to other brokers
  * @param stopping set when the stop of the broker begins
  */
-record BrokerContext(
+public record BrokerContext(
         int id,
         String clusterId,
         BrokerConfig config,
@@ -47,27 +47,27 @@ record BrokerContext(
     }
 
     /** The controller loop. */
-    Loop loop() {
+    public Loop loop() {
         return ports.controllerLoop();
     }
 
-    MetadataImage image() {
+    public MetadataImage image() {
         return metadata.image();
     }
 
     /** The name of the inter-broker listener. */
-    String listener() {
+    public String listener() {
         return config.network().interBrokerListener();
     }
 
     /** The inter-broker address of a broker, or null while it is not registered. */
     @Nullable
-    HostPort address(int broker) {
+    public HostPort address(int broker) {
         return image().address(broker, listener());
     }
 
     /** Reaches the other brokers, from the controller loop. */
-    Peers peers() {
+    public Peers peers() {
         return new Peers(dialer, this::address, ports.random());
     }
 

@@ -68,7 +68,8 @@ record ClusterGraph(
                 configs.broker(),
                 broker.id(),
                 metadata,
-                new SecurityChanges(listeners, open, ports.random(), ports.background(), broker.loop()),
+                new SecurityChanges(
+                        listeners, open, ports.random(), ports.threads().background(), broker.loop()),
                 named,
                 new PluginChanges(ports.plugins(), broker.loop()),
                 control.tiering());

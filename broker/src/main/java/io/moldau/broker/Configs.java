@@ -9,6 +9,7 @@ import io.moldau.broker.metadata.TopicConfigs;
 import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.quota.ReplicationQuotas;
+import io.moldau.broker.startup.StartupSteps;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.PasswordEncoder;
 import io.moldau.config.Settings;
@@ -28,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
  * The part of a broker's graph that applies dynamic settings: the stored settings, and the
  * configurations derived from them.
  */
-record Configs(
+public record Configs(
         StoredConfigs stored,
         CurrentBrokerConfig broker,
         TopicConfigs topics,
@@ -66,7 +67,7 @@ record Configs(
         }
         ConfigEntity own = ConfigEntity.broker(brokerId);
         return StartupSteps.inBackground(
-                        ports.background(),
+                        ports.threads().background(),
                         ports.controllerLoop(),
                         () -> new PasswordEncoder(settings).reencoded(stored.of(own), ports.random()))
                 .thenCompose(replacements -> StartupSteps.<Map<String, String>>storeRequest(done ->

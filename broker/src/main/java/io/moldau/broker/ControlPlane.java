@@ -27,6 +27,7 @@ import io.moldau.broker.control.ControllerRequests;
 import io.moldau.broker.control.Forwarder;
 import io.moldau.broker.control.IsrRequests;
 import io.moldau.broker.control.LeadershipCheck;
+import io.moldau.broker.control.LocalChannel;
 import io.moldau.broker.control.MembershipAlarms;
 import io.moldau.broker.control.ProducerIdRequests;
 import io.moldau.broker.coordinator.topics.InternalTopics;
@@ -71,7 +72,7 @@ import org.jspecify.annotations.Nullable;
  * The part of a broker's graph that makes it a member of a cluster: the controller that it may become, the controller's
  * requests to brokers, and this broker's requests to the controller. On the controller loop.
  */
-final class ControlPlane implements Part {
+public final class ControlPlane implements Part {
 
     /** The longest time to open a connection between brokers; a refused connection fails much sooner. */
     private static final int DIAL_TIMEOUT_MS = 5_000;
@@ -141,7 +142,7 @@ final class ControlPlane implements Part {
                         growingTopics(config.topicCreation()),
                         ports.alarms(),
                         this::kafkaHasNoId,
-                        ports.bucket() != null),
+                        ports.parts().hasBucket()),
                 config.topicCreation().deletable(),
                 hangs);
         this.alterPartition = new AlterPartitionHandler(controller);
@@ -206,7 +207,7 @@ final class ControlPlane implements Part {
         hangs.ifPresent(HangWatch::close);
     }
 
-    Controller controller() {
+    public Controller controller() {
         return controller;
     }
 
@@ -216,12 +217,12 @@ final class ControlPlane implements Part {
 
     /** The plug-in's say in new topics, or null. */
     @Nullable
-    TopicPolicy topicPolicy() {
+    public TopicPolicy topicPolicy() {
         return topicPolicy;
     }
 
     /** All handlers share it, so that its bound on topics being created holds for the whole broker. */
-    AutoCreation creation() {
+    public AutoCreation creation() {
         return creation;
     }
 
@@ -312,7 +313,7 @@ final class ControlPlane implements Part {
                 : Map.of();
     }
 
-    TieringRules tiering() {
+    public TieringRules tiering() {
         return tiering;
     }
 }

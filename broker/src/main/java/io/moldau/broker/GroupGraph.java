@@ -34,7 +34,7 @@ import io.moldau.broker.snapshot.Source;
 import java.util.List;
 
 /** The part of a broker's graph that coordinates groups and keeps their offsets. */
-final class GroupGraph implements Part {
+public final class GroupGraph implements Part {
 
     private final BrokerContext broker;
     private final GroupCoordinatorKind kind;
@@ -57,9 +57,10 @@ final class GroupGraph implements Part {
                 features::inForce,
                 broker.configs().groups()::of,
                 broker.config().settings().getInt("moldau.group.consumer.disconnect.timeout.ms"),
-                ports.jobThreads());
+                ports.threads().jobThreads());
         this.kind = new GroupCoordinatorKind(broker.config().groups(), consumers, ports.clock(), ports::random);
-        this.shards = new Coordinators<>(kind, broker.config().coordinator(), ports.partitionLoops(), ports.clock());
+        this.shards = new Coordinators<>(
+                kind, broker.config().coordinator(), ports.threads().partitionLoops(), ports.clock());
         features.listen(() -> shards.runOnAll(GroupShard::tidy));
         broker.metadata().listenToDeletions(topics -> shards.runOnAll(shard -> shard.topicsDeleted(topics)));
         new DeletedTopics(broker.id(), ports.store(), broker.loop(), ports.clock(), deleted -> {
@@ -91,19 +92,19 @@ final class GroupGraph implements Part {
                 new DescribeCoordinatorsHandler(shards));
     }
 
-    GroupCoordinatorKind kind() {
+    public GroupCoordinatorKind kind() {
         return kind;
     }
 
-    GroupCalls calls() {
+    public GroupCalls calls() {
         return calls;
     }
 
-    GroupCoordinatorLookup lookup() {
+    public GroupCoordinatorLookup lookup() {
         return lookup;
     }
 
-    Coordinators<GroupShard> shards() {
+    public Coordinators<GroupShard> shards() {
         return shards;
     }
 
@@ -120,7 +121,7 @@ final class GroupGraph implements Part {
     @Override
     public List<Source<?>> relations() {
         return new CoordinatorRelations(
-                        broker.id(), broker.loop(), broker.ports().heapBytes())
+                        broker.id(), broker.loop(), broker.ports().machine().heapBytes())
                 .ofGroups(shards);
     }
 

@@ -19,6 +19,11 @@ import io.moldau.broker.partition.Replicas;
 import io.moldau.broker.snapshot.DiskGrowth;
 import io.moldau.broker.snapshot.ReplicaRelations;
 import io.moldau.broker.snapshot.Source;
+import io.moldau.broker.startup.StartupException;
+import io.moldau.broker.startup.StartupSteps;
+import io.moldau.broker.startup.TopicConfigReads;
+import io.moldau.broker.startup.UnconfirmedTopics;
+import io.moldau.broker.startup.Witness;
 import io.moldau.config.LogMoveConfig;
 import io.moldau.config.RemoteConfig;
 import io.moldau.controller.membership.ConfigFeed;
@@ -33,7 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The part of a broker's graph that owns the log directories and their replicas. On the controller loop. */
-final class LogGraph implements Part {
+public final class LogGraph implements Part {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogGraph.class);
 
@@ -58,21 +63,21 @@ final class LogGraph implements Part {
         this.broker = broker;
         this.ports = broker.ports();
         this.partitions = partitions;
-        this.growth = new DiskGrowth(ports.disks(), ports.clock());
+        this.growth = new DiskGrowth(ports.machine().disks(), ports.clock());
         this.topics = configs.topics();
         Loop loop = ports.controllerLoop();
         LogServices services = new LogServices(
-                ports.background(),
+                ports.threads().background(),
                 broker.jobs(),
                 ports.random(),
                 MAX_PRODUCERS_PER_PARTITION,
                 () -> configs.broker().get().storage().producerIdExpirationMs(),
                 micros -> loop.execute(() -> flushes.record(micros)),
-                ports.heapBytes(),
-                ports.partitionLoops().size(),
+                ports.machine().heapBytes(),
+                ports.threads().partitionLoops().size(),
                 RemoteConfig.of(configs.broker().get().settings()).enabled());
         this.store = new LogStore(
-                ports.disks(),
+                ports.machine().disks(),
                 configs.broker().get().storage(),
                 services,
                 ports.clock(),
@@ -84,8 +89,18 @@ final class LogGraph implements Part {
         this.notifier = new LogDirNotifier(ports.store(), loop, broker.id());
         TopicFactReads facts = new TopicFactReads(verified, loop);
         var unconfirmed = new UnconfirmedTopics(verified, loop, facts, configs.stored(), store);
-        this.witness =
-                new Witness(broker.id(), broker.clusterId(), ports, verified, configs.stored(), unconfirmed, store);
+        this.witness = new Witness(
+                broker.id(),
+                broker.clusterId(),
+                new Witness.Ports(
+                        loop,
+                        ports.threads().background(),
+                        ports.clock(),
+                        ports.parts().hasBucket()),
+                verified,
+                configs.stored(),
+                unconfirmed,
+                store);
         this.leaders = new LeaderLogReads(broker.id(), verified, broker.peers());
         this.replicas = new Replicas(
                 store,
@@ -99,11 +114,11 @@ final class LogGraph implements Part {
                 loop);
     }
 
-    LogStore store() {
+    public LogStore store() {
         return store;
     }
 
-    DiskGrowth growth() {
+    public DiskGrowth growth() {
         return growth;
     }
 
@@ -111,7 +126,7 @@ final class LogGraph implements Part {
         return witness;
     }
 
-    Replicas replicas() {
+    public Replicas replicas() {
         return replicas;
     }
 
@@ -125,14 +140,22 @@ final class LogGraph implements Part {
     @Override
     public void addMetrics(MetricTable table) {
         new LogMetrics(store, table)
-                .register(flushes, ports.disks().stream().map(Disk::name).toList());
+                .register(
+                        flushes,
+                        ports.machine().disks().stream().map(Disk::name).toList());
         table.onTick(growth::sample);
     }
 
     @Override
     public List<Source<?>> relations() {
         return new ReplicaRelations(
-                        broker.id(), partitions, store, broker.history(), growth, broker.loop(), ports.heapBytes())
+                        broker.id(),
+                        partitions,
+                        store,
+                        broker.history(),
+                        growth,
+                        broker.loop(),
+                        ports.machine().heapBytes())
                 .sources();
     }
 
@@ -144,7 +167,7 @@ final class LogGraph implements Part {
      */
     CompletableFuture<Boolean> open(boolean wasMember) {
         return StartupSteps.<StoreReport>call(
-                        done -> store.open(ports.bootId(), partition -> topics.of(partition.topic()), done))
+                        done -> store.open(ports.machine().bootId(), partition -> topics.of(partition.topic()), done))
                 .thenCompose(report -> {
                     report.directories().forEach(directory -> LOG.info("opened {}", directory));
                     if (!hasOnlineDirectory()) {
@@ -158,7 +181,8 @@ final class LogGraph implements Part {
                 })
                 .thenCompose(lostWrites -> {
                     var read = new CompletableFuture<Boolean>();
-                    replicas.lostLogs().start(lostWrites, ports.background(), () -> read.complete(lostWrites));
+                    replicas.lostLogs()
+                            .start(lostWrites, ports.threads().background(), () -> read.complete(lostWrites));
                     return read;
                 });
     }
@@ -184,7 +208,7 @@ final class LogGraph implements Part {
             partitions.leaveFailedDirs();
             notifier.onFailure();
         } else {
-            ports.exit().accept(failure.message() + ": no log directory is left");
+            ports.machine().exit().accept(failure.message() + ": no log directory is left");
         }
     }
 

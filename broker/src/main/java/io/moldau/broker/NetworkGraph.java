@@ -33,11 +33,11 @@ record NetworkGraph(SocketServer server, TrafficRelations traffic) implements Pa
         SocketServer server = new SocketServer(
                 broker.config().network(),
                 ports.transport(),
-                ports.networkLoops(),
+                ports.threads().networkLoops(),
                 ports.clock(),
                 quorum.map(graph -> graph.guard(dispatcher)).orElse(dispatcher),
-                ports.heapBytes());
-        ports.disks().forEach(disk -> {
+                ports.machine().heapBytes());
+        ports.machine().disks().forEach(disk -> {
             server.holdToDescriptors(disk.descriptors().connections());
             disk.descriptors().onShortage(server::onDescriptorShortage);
         });
@@ -49,8 +49,8 @@ record NetworkGraph(SocketServer server, TrafficRelations traffic) implements Pa
             broker.metadata().listenToUpdates((request, image) -> updates.onMetadata(image));
             server.quotas().decideBy(callback);
         }
-        HostLimits hosts =
-                new HostLimits(ports.security()::addressesOf, ports.background(), broker.loop(), server::limitHosts);
+        HostLimits hosts = new HostLimits(
+                ports.security()::addressesOf, ports.threads().background(), broker.loop(), server::limitHosts);
         hosts.configure(broker.configs().broker().get().network());
         broker.configs().broker().listen(changed -> hosts.configure(changed.network()));
         ApiMetrics apis = new ApiMetrics(server.metrics(), table);
@@ -58,7 +58,7 @@ record NetworkGraph(SocketServer server, TrafficRelations traffic) implements Pa
         table.onTick(apis::update);
         table.onTick(topics::update);
         table.onTick(new QuotaMetrics(server.quotas(), server.rates(), table)::update);
-        NetworkMetrics.register(server, ports.networkLoops(), table);
+        NetworkMetrics.register(server, ports.threads().networkLoops(), table);
         return new NetworkGraph(server, new TrafficRelations(broker.id(), server, apis, topics, broker.loop()));
     }
 

@@ -10,12 +10,18 @@ import java.util.List;
  * A part of a broker's graph, and what it offers. {@link Broker} joins the offers of all parts; it asks for each once, on
  * the controller loop unless the method says otherwise.
  */
-interface Part {
+public interface Part {
 
     /** The handlers of its APIs. */
     default List<ApiHandler<?>> handlers() {
         return List.of();
     }
+
+    /** Runs when the logs and the listeners are open, before the broker registers. */
+    default void start() {}
+
+    /** Runs on any thread when a clean stop begins. */
+    default void stop() {}
 
     default void addMetrics(MetricTable table) {}
 

@@ -20,6 +20,8 @@ import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.network.authentication.ListenerPlugins;
 import io.moldau.broker.network.authentication.Listeners;
 import io.moldau.broker.security.credentials.BrokerUsers;
+import io.moldau.broker.startup.BrokerIdentity;
+import io.moldau.broker.startup.StartupSteps;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
 import io.moldau.config.QuorumConfig;
@@ -76,8 +78,8 @@ final class QuorumGraph implements Part {
         Endpoint bound = configured.port() == 0 ? onFreePort(configured, ports) : configured;
         this.keepsPort = broker.isQuorumOnly() || !broker.network().listeners().contains(configured);
         this.ports = ports;
-        this.clusterId =
-                BrokerIdentity.read(ports.disks(), config.brokerId(), null).clusterId();
+        this.clusterId = BrokerIdentity.read(ports.machine().disks(), config.brokerId(), null)
+                .clusterId();
         ListenerPlugins plugins = new ListenerPlugins(ports.security(), ports.plugins(), false);
         BrokerUsers members = usersOf(config, plugins);
         // The store gets only the users of the inter-broker listener: every listener accepts what is stored.
@@ -92,7 +94,7 @@ final class QuorumGraph implements Part {
                 ConnectionOptions.defaults(),
                 listeners.interBroker());
         Dialer dialer = new Dialer(ports.transport(), ports.clock(), ports.controllerLoop(), options);
-        Disk disk = QuorumLog.locate(ports.disks());
+        Disk disk = QuorumLog.locate(ports.machine().disks());
         QuorumChannels channels = new QuorumChannels(dialer, () -> clusterId);
         // No firewall knows a port that the operator has not chosen.
         this.callers = configured.port() == 0 && !bound.security().hasSasl()
@@ -118,10 +120,10 @@ final class QuorumGraph implements Part {
         this.provisional = new SocketServer(
                 config.network(),
                 ports.transport(),
-                ports.networkLoops(),
+                ports.threads().networkLoops(),
                 ports.clock(),
                 forQuorumAlone(),
-                ports.heapBytes());
+                ports.machine().heapBytes());
         provisional.holdToDescriptors(disk.descriptors().connections());
         this.lock = disk.lock(QuorumLog.LOCK_NAME);
         try {
@@ -147,7 +149,7 @@ final class QuorumGraph implements Part {
     /** Binds its listener and joins the quorum, without waiting for a leader. */
     static CompletableFuture<QuorumGraph> open(BrokerConfig config, BrokerPorts ports) {
         return StartupSteps.inBackground(
-                        ports.background(), ports.controllerLoop(), () -> new QuorumGraph(config, ports))
+                        ports.threads().background(), ports.controllerLoop(), () -> new QuorumGraph(config, ports))
                 .thenApply(graph -> {
                     graph.quorum.start();
                     graph.callers.ifPresent(CalledHosts::follow);
@@ -160,7 +162,7 @@ final class QuorumGraph implements Part {
                 .filter(endpoint -> endpoint.listener().equals(bound.listener()))
                 .findFirst()
                 .orElseThrow()
-                .resolved(ports.hostName(), bound.port());
+                .resolved(ports.machine().hostName(), bound.port());
         QuorumConfig settings = config.quorum();
         return new QuorumContext(
                 config.brokerId(),
@@ -170,7 +172,7 @@ final class QuorumGraph implements Part {
                 settings.snapshotEntries(),
                 SNAPSHOT_CHUNK_BYTES,
                 ports.controllerLoop(),
-                ports.quorumThread(),
+                ports.threads().quorumThread(),
                 ports.clock(),
                 ports.random(),
                 () -> new QuorumLog(disk),
@@ -178,13 +180,14 @@ final class QuorumGraph implements Part {
                 () -> clusterId,
                 config.usesZooKeeper(),
                 ports.alarms(),
-                ports.exit());
+                ports.machine().exit());
     }
 
     private RequestHandler forQuorumAlone() {
         List<ApiHandler<?>> handlers = new ArrayList<>(RefusedApi.all());
         handlers.add(handler);
-        RequestHandler dispatcher = new RequestDispatcher(handlers, () -> FinalizedFeatures.UNKNOWN, ports.heapBytes());
+        RequestHandler dispatcher = new RequestDispatcher(
+                handlers, () -> FinalizedFeatures.UNKNOWN, ports.machine().heapBytes());
         return keepsPort
                 ? QuorumOnly.always(
                         dispatcher, caller -> callers.isEmpty() || callers.get().has(caller))
@@ -251,14 +254,14 @@ final class QuorumGraph implements Part {
 
     /** Loads new certificates from now on; the result does so at once. */
     Runnable keepCertificatesCurrent(Supplier<BrokerConfig> config) {
-        return listeners.keepCurrent(config, ports.background(), ports.controllerLoop());
+        return listeners.keepCurrent(config, ports.threads().background(), ports.controllerLoop());
     }
 
     /** Frees the port if the broker's server needs it. New connections to others use the current certificates from now on. */
     CompletableFuture<Boolean> releasePort(CurrentBrokerConfig config) {
         Runnable reload = keepCertificatesCurrent(config);
         config.listen(changed -> reload.run());
-        return StartupSteps.inBackground(ports.background(), ports.controllerLoop(), () -> {
+        return StartupSteps.inBackground(ports.threads().background(), ports.controllerLoop(), () -> {
             if (!keepsPort) {
                 provisional.unbind();
             }
@@ -281,7 +284,8 @@ final class QuorumGraph implements Part {
         return CompletableFuture.allOf(
                 provisional.close(0),
                 StartupSteps.call(done -> ports.controllerLoop()
-                        .run(() -> quorum.close(() -> ports.quorumThread()
+                        .run(() -> quorum.close(() -> ports.threads()
+                                .quorumThread()
                                 .run(
                                         () -> {
                                             lock.close();

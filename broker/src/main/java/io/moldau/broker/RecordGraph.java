@@ -12,7 +12,6 @@ import io.moldau.broker.api.records.DescribeProducersHandler;
 import io.moldau.broker.api.records.ListOffsetsHandler;
 import io.moldau.broker.api.records.OffsetForLeaderEpochHandler;
 import io.moldau.broker.api.records.WriteTxnMarkersHandler;
-import io.moldau.broker.api.tier.DescribeRetentionHandler;
 import io.moldau.broker.metrics.MetricGroup;
 import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.partition.Partitions;
@@ -32,9 +31,9 @@ final class RecordGraph implements Part {
         BrokerPorts ports = broker.ports();
         Partitions partitions = replication.partitions();
         this.sessions = new FetchSessionCache(
-                ports.networkLoops(),
+                ports.threads().networkLoops(),
                 config.network().maxFetchSessions(),
-                ports.heapBytes(),
+                ports.machine().heapBytes(),
                 ports.clock(),
                 ports.random());
         Plugin<ReplicaSelectorPort> selector = ports.plugins().find(ReplicaSelectorPort.class);
@@ -46,18 +45,18 @@ final class RecordGraph implements Part {
                         broker::image,
                         replication.quotas().leaders(),
                         config.network(),
-                        ports.conversionThreads(),
-                        ports.readThreads(),
+                        ports.threads().conversionThreads(),
+                        ports.threads().readThreads(),
                         selector == null
                                 ? null
-                                : new ReplicaSelections(selector, broker::image, ports.partitionLoops())),
-                new ListOffsetsHandler(partitions, ports.readThreads()),
+                                : new ReplicaSelections(
+                                        selector, broker::image, ports.threads().partitionLoops())),
+                new ListOffsetsHandler(partitions, ports.threads().readThreads()),
                 new OffsetForLeaderEpochHandler(partitions),
                 new DeleteRecordsHandler(partitions),
                 new WriteTxnMarkersHandler(
                         partitions, groups.shards(), config.coordinator().appendTimeoutMs()),
-                new DescribeProducersHandler(partitions),
-                new DescribeRetentionHandler(partitions, ports.clock()));
+                new DescribeProducersHandler(partitions));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.moldau.broker.control.TopicFactReads;
 import io.moldau.broker.log.store.LogStore;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataImage;
+import io.moldau.broker.startup.StartupException;
 import io.moldau.config.Endpoint;
 import io.moldau.config.InterBrokerProtocol;
 import io.moldau.controller.cluster.BrokerRegistration;
@@ -59,7 +60,7 @@ final class Registration {
                 ports.store(),
                 ports.controllerLoop(),
                 brokerId,
-                node.withHolds(ports.holds()),
+                node.withHolds(ports.machine().holds()),
                 (long) sessionTimeoutMs + GRACE_MS,
                 ports.alarms());
         advertise = registrar::advertise;

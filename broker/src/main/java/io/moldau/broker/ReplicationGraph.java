@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * The part of a broker's graph that has its partitions, and replicates their records between brokers. Complete before
  * the first partition has a role; used on all partition loops from then on.
  */
-final class ReplicationGraph implements Part {
+public final class ReplicationGraph implements Part {
 
     private final BrokerContext broker;
     private final ClientSecurity security;
@@ -54,7 +54,7 @@ final class ReplicationGraph implements Part {
                 () -> control().doubts());
         this.partitions = new Partitions(
                 broker.id(),
-                broker.ports().partitionLoops(),
+                broker.ports().threads().partitionLoops(),
                 broker.ports().clock(),
                 replication,
                 this::observerOf,
@@ -70,8 +70,11 @@ final class ReplicationGraph implements Part {
     }
 
     /** Adds an observer for the partitions of each loop, after those that are there. */
-    void observe(Function<Loop, RoleObserver> observer) {
-        broker.ports().partitionLoops().forEach(loop -> observers.merge(loop, observer.apply(loop), RoleObserver::and));
+    public void observe(Function<Loop, RoleObserver> observer) {
+        broker.ports()
+                .threads()
+                .partitionLoops()
+                .forEach(loop -> observers.merge(loop, observer.apply(loop), RoleObserver::and));
     }
 
     /** Looks the observers up at each call: the partitions exist before them. */
@@ -94,7 +97,7 @@ final class ReplicationGraph implements Part {
         };
     }
 
-    Partitions partitions() {
+    public Partitions partitions() {
         return partitions;
     }
 
@@ -128,7 +131,8 @@ final class ReplicationGraph implements Part {
                 leader -> control().controller().suspect(leader),
                 metrics,
                 broker.metadata()::hasTopicIds);
-        return new LeaderFetchers(fetching, loop, ports.partitionLoops().indexOf(loop));
+        return new LeaderFetchers(
+                fetching, loop, ports.threads().partitionLoops().indexOf(loop));
     }
 
     private @Nullable String rack(int id) {

@@ -20,6 +20,8 @@ import io.moldau.broker.security.acl.AuthorizerPort;
 import io.moldau.broker.security.credentials.StoredCredentials;
 import io.moldau.broker.security.credentials.TokenFeed;
 import io.moldau.broker.security.credentials.TokenWriter;
+import io.moldau.broker.startup.StartupException;
+import io.moldau.broker.startup.StartupSteps;
 import io.moldau.config.AuthorizerConfig;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Settings;
@@ -75,7 +77,7 @@ record SecurityGraph(
         handlers.addAll(TokenGuard.handlers(tokenConfig, tokens, writer));
         handlers.addAll(RefusedApi.all());
         return StartupSteps.inBackground(
-                        ports.background(),
+                        ports.threads().background(),
                         ports.controllerLoop(),
                         () -> new Listeners(
                                 config,

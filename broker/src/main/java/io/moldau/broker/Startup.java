@@ -2,6 +2,10 @@ package io.moldau.broker;
 
 import io.moldau.broker.control.quorum.QuorumLog;
 import io.moldau.broker.metadata.StoredConfigs;
+import io.moldau.broker.startup.BrokerIdentity;
+import io.moldau.broker.startup.KafkaVersionCheck;
+import io.moldau.broker.startup.StartupException;
+import io.moldau.broker.startup.StartupSteps;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.InterBrokerProtocol;
 import io.moldau.config.RemoteConfig;
@@ -72,16 +76,16 @@ final class Startup {
 
     private CompletableFuture<Broker> start() {
         return StartupSteps.inBackground(
-                        ports.background(),
+                        ports.threads().background(),
                         ports.controllerLoop(),
-                        () -> BrokerIdentity.read(ports.disks(), config.brokerId(), null))
+                        () -> BrokerIdentity.read(ports.machine().disks(), config.brokerId(), null))
                 .thenCompose(identity -> start(identity.clusterId()));
     }
 
     /** @param ownCluster the cluster that the log directories name, if any */
     private CompletableFuture<Broker> start(@Nullable String ownCluster) {
         if (!hasBothStores()) {
-            membership.listenToMigrations(ports.exit());
+            membership.listenToMigrations(ports.machine().exit());
         }
         CompletableFuture<Broker> started =
                 clusterId().thenCompose(this::identify).thenCompose(broker -> broker.open(ownCluster != null));
@@ -137,14 +141,15 @@ final class Startup {
     private CompletableFuture<Broker> identify(String clusterId) {
         store.expect(clusterId);
         return StartupSteps.inBackground(
-                        ports.background(),
+                        ports.threads().background(),
                         ports.controllerLoop(),
-                        () -> BrokerIdentity.read(ports.disks(), config.brokerId(), clusterId))
+                        () -> BrokerIdentity.read(ports.machine().disks(), config.brokerId(), clusterId))
                 .thenCompose(identity -> brokerId(identity)
-                        .thenCompose(id -> StartupSteps.inBackground(ports.background(), ports.controllerLoop(), () -> {
-                            identity.claim(id, clusterId);
-                            return id;
-                        })))
+                        .thenCompose(id ->
+                                StartupSteps.inBackground(ports.threads().background(), ports.controllerLoop(), () -> {
+                                    identity.claim(id, clusterId);
+                                    return id;
+                                })))
                 .thenCompose(id -> StartupSteps.ifPresent(quorum, graph -> graph.onIdentified(clusterId, membership))
                         .thenCompose(done -> create(id, clusterId)));
     }
@@ -171,7 +176,7 @@ final class Startup {
         stored.listen((entity, settings) -> settings.ifPresent(applied -> feed.track(entity)));
         return StartupSteps.<Boolean>call(done -> membership.watch(feed, () -> done.accept(true, null)))
                 .thenRun(() -> refuseKafkasTiering(stored))
-                .thenCompose(known -> KafkaVersionCheck.completed(config, ports))
+                .thenCompose(known -> KafkaVersionCheck.completed(config, ports.store(), ports.controllerLoop()))
                 .thenCompose(file -> Configs.of(brokerId, file, stored, ports.store())
                         .followNamed(membership)
                         .reencodePasswords(brokerId, ports))
@@ -184,17 +189,18 @@ final class Startup {
                                     configs,
                                     ports,
                                     security.listeners().interBroker());
-                            return KafkaVersionCheck.check(context).thenApply(supported -> {
-                                Broker broker =
-                                        new Broker(context, security, feed, store, storeMetrics, membership, quorum);
-                                created.accept(broker);
-                                return broker;
-                            });
+                            return KafkaVersionCheck.check(brokerId, context.config(), store, context.dialer())
+                                    .thenApply(supported -> {
+                                        Broker broker = new Broker(
+                                                context, security, feed, store, storeMetrics, membership, quorum);
+                                        created.accept(broker);
+                                        return broker;
+                                    });
                         }));
     }
 
     private CompletableFuture<Configs> configurePlugins(int brokerId, String clusterId, Configs configs) {
-        return StartupSteps.inBackground(ports.background(), ports.controllerLoop(), () -> {
+        return StartupSteps.inBackground(ports.threads().background(), ports.controllerLoop(), () -> {
             ports.plugins().configure(brokerId, clusterId, configs.broker().get());
             return configs;
         });

@@ -14,7 +14,10 @@ record TelemetryGraph(BrokerContext broker, Telemetry telemetry) implements Part
     static TelemetryGraph of(BrokerContext broker) {
         BrokerPorts ports = broker.ports();
         Telemetry telemetry = new Telemetry(
-                broker.config().settings(), ports.partitionLoops().get(0), ports.conversionThreads(), ports.clock());
+                broker.config().settings(),
+                ports.threads().partitionLoops().get(0),
+                ports.threads().conversionThreads(),
+                ports.clock());
         if (telemetry.config().isEnabled()) {
             broker.configs().subscriptions().listen(telemetry::subscribe);
         }

@@ -58,7 +58,7 @@ final class TransactionGraph implements Part {
         this.coordinators = new Coordinators<>(
                 new TransactionCoordinatorKind(config.transactions(), ports.clock(), producerIds::take, markers),
                 config.transactions().log(),
-                ports.partitionLoops(),
+                ports.threads().partitionLoops(),
                 ports.clock());
         TransactionCalls calls = new TransactionCalls(lookup, partitions, coordinators);
         this.handlers = List.of(
@@ -67,7 +67,8 @@ final class TransactionGraph implements Part {
                 new AddOffsetsToTxnHandler(calls, new GroupCoordinatorLookup(broker::image), control.creation()),
                 new EndTxnHandler(calls, features::inForce),
                 new DescribeTransactionsHandler(calls),
-                new ListTransactionsHandler(coordinators, ports.clock(), ports.jobThreads()));
+                new ListTransactionsHandler(
+                        coordinators, ports.clock(), ports.threads().jobThreads()));
     }
 
     /** A producer that leaves transaction version 2 has partitions that only a verification adds to its transaction. */
@@ -101,7 +102,7 @@ final class TransactionGraph implements Part {
     @Override
     public List<Source<?>> relations() {
         return new CoordinatorRelations(
-                        broker.id(), broker.loop(), broker.ports().heapBytes())
+                        broker.id(), broker.loop(), broker.ports().machine().heapBytes())
                 .ofTransactions(coordinators);
     }
 

@@ -85,8 +85,8 @@ final class LayerRules {
                         in("broker.network"))
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(in("broker.inspect"), in("broker.maintenance"))
-                .as("the commit log depends neither on broker.inspect nor on broker.maintenance");
+                .resideInAnyPackage(in("broker.snapshot"), in("broker.inspect"), in("broker.maintenance"))
+                .as("the commit log depends on none of broker.snapshot, broker.inspect and broker.maintenance");
     }
 
     /** Neither is on a broker's class path. */
@@ -138,6 +138,8 @@ final class LayerRules {
         return noClasses()
                 .that()
                 .resideInAPackage(root + ".broker.*..")
+                .and()
+                .resideOutsideOfPackage(in("broker.parts"))
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage(root + ".broker")

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.inspect.relations.Catalog;
 import io.moldau.broker.partition.PartitionShard;
+import io.moldau.broker.parts.RelationGraph;
 import io.moldau.broker.relations.Row;
 import io.moldau.broker.snapshot.Source;
 import io.moldau.controller.store.ControllerEpochNode;
@@ -195,7 +196,8 @@ class BrokenInvariantsTest {
 
     /** Lets a broker report one row in place of its own; the other columns are null. */
     private void report(String name, Map<String, Object> row) {
-        Catalog catalog = cluster.broker(cluster.other()).relations().catalog();
+        Catalog catalog =
+                cluster.broker(cluster.other()).part(RelationGraph.class).catalog();
         Relation relation = Objects.requireNonNull(catalog.sources().get(name)).relation();
         catalog.registerFixed(() -> List.of(new Source<>(
                 View.ofRows(relation),

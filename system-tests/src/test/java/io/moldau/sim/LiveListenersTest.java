@@ -3,7 +3,7 @@ package io.moldau.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.Broker;
-import io.moldau.broker.LiveListeners;
+import io.moldau.broker.listeners.LiveListeners;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.store.ConfigChangeNode;

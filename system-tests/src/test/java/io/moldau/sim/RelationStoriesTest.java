@@ -2,10 +2,10 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.RelationGraph;
 import io.moldau.broker.inspect.query.SqlEngine;
 import io.moldau.broker.inspect.query.h2.H2Engine;
 import io.moldau.broker.inspect.relations.Gathered;
+import io.moldau.broker.parts.RelationGraph;
 import io.moldau.broker.relations.Row;
 import io.moldau.config.QueryConfig;
 import io.moldau.process.Limits;
@@ -47,7 +47,7 @@ class RelationStoriesTest {
     }
 
     private RelationGraph relations() {
-        return Objects.requireNonNull(world.broker(1).broker()).relations();
+        return Objects.requireNonNull(world.broker(1).broker()).part(RelationGraph.class);
     }
 
     private Gathered gather(List<Relation> wanted) {

@@ -3,8 +3,8 @@ package io.moldau.sim;
 import static io.moldau.sim.RuledCluster.LIMIT_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.RelationGraph;
 import io.moldau.broker.inspect.relations.Gathered;
+import io.moldau.broker.parts.RelationGraph;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.broker.snapshot.Source;
 import io.moldau.controller.store.RulesNode;
@@ -34,7 +34,7 @@ class RuleFilesTest {
     /** Returns "done" or the error, once a change has had time to take effect. */
     private String alter(String file, @Nullable String text, boolean validateOnly) {
         CompletableFuture<String> answer = cluster.broker(cluster.other())
-                .relations()
+                .part(RelationGraph.class)
                 .rules()
                 .alter(new AlterRulesRequest(file, text, validateOnly))
                 .handle((done, error) -> error == null ? "done" : String.valueOf(error.getMessage()));
@@ -44,7 +44,7 @@ class RuleFilesTest {
 
     /** The rows of a relation as a query on another broker than the controller gets them, and why any are missing. */
     private String query(String name) {
-        RelationGraph relations = cluster.broker(cluster.other()).relations();
+        RelationGraph relations = cluster.broker(cluster.other()).part(RelationGraph.class);
         Source<?> source = relations.catalog().sources().get(name);
         if (source == null) {
             return "unknown";

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.Broker;
 import io.moldau.broker.inspect.rules.RuleReport;
 import io.moldau.broker.inspect.rules.datalog.Declaration;
+import io.moldau.broker.parts.RelationGraph;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.List;
@@ -48,7 +49,7 @@ final class RuledCluster {
         return world.brokers().stream()
                 .map(SimNode::broker)
                 .filter(Objects::nonNull)
-                .map(broker -> broker.relations().rules().report());
+                .map(broker -> broker.part(RelationGraph.class).rules().report());
     }
 
     /** The violations that any broker reports, each with the name of its invariant. */
@@ -84,7 +85,7 @@ final class RuledCluster {
     }
 
     RuleReport report() {
-        return broker(controller()).relations().rules().report();
+        return broker(controller()).part(RelationGraph.class).rules().report();
     }
 
     /** Writes to the metadata store behind the back of the brokers. */

@@ -2,10 +2,12 @@ package io.moldau.sim;
 
 import io.moldau.broker.Broker;
 import io.moldau.broker.BrokerPorts;
-import io.moldau.broker.StartupException;
+import io.moldau.broker.OptionalParts;
 import io.moldau.broker.api.configs.LogLevels;
 import io.moldau.broker.inspect.query.SqlEngine;
+import io.moldau.broker.parts.StandardParts;
 import io.moldau.broker.plugin.Plugins;
+import io.moldau.broker.startup.StartupException;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.RemoteConfig;
 import io.moldau.protocol.runtime.Alarms;
@@ -289,32 +291,37 @@ public final class SimNode {
         BrokerPorts ports = new BrokerPorts(
                 clock,
                 started.newChance(),
-                controllerLoop,
-                loops,
-                loops,
-                started.background(),
-                started.background(),
-                started.background(),
-                readThreads.apply(started.background()),
-                started.background(),
+                new BrokerPorts.Threads(
+                        controllerLoop,
+                        loops,
+                        loops,
+                        started.background(),
+                        started.background(),
+                        started.background(),
+                        readThreads.apply(started.background()),
+                        started.background()),
+                new BrokerPorts.Machine(
+                        List.copyOf(listed),
+                        this::host,
+                        bootId,
+                        -1,
+                        HEAP_BYTES,
+                        reason -> exit(started, reason),
+                        List.of(bootId)),
                 world.quorum()::newEngine,
                 world.network().transport(host(), started, loops),
                 SystemSecurity.INSTANCE, // simulated listeners are plain text, and never use it
-                SqlEngine.DISABLED,
                 connected,
-                List.copyOf(listed),
-                this::host,
-                bootId,
-                -1,
-                HEAP_BYTES,
-                reason -> exit(started, reason),
                 NO_LOGGERS,
-                List.of(bootId),
                 new Alarms(),
                 authorizer == null ? Plugins.NONE : authorizer.in(started),
-                Boolean.parseBoolean(settings.get(RemoteConfig.ENABLE))
-                        ? world.bucket().in(started)
-                        : null);
+                world.hasCoreOnly()
+                        ? OptionalParts.NONE
+                        : new StandardParts(
+                                SqlEngine.DISABLED,
+                                Boolean.parseBoolean(settings.get(RemoteConfig.ENABLE))
+                                        ? world.bucket().in(started)
+                                        : null));
         alarms = ports.alarms();
         var unused = Broker.start(config, ports, broker -> {}).whenComplete((ready, error) -> {
             if (error == null) {

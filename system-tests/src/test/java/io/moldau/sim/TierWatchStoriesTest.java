@@ -7,6 +7,7 @@ import io.moldau.broker.Broker;
 import io.moldau.broker.inspect.relations.Gathered;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.RemoteRecords;
+import io.moldau.broker.parts.RelationGraph;
 import io.moldau.broker.tier.watch.MissingBucket;
 import io.moldau.broker.tier.watch.TierAlarms;
 import io.moldau.broker.tier.watch.TierRetention;
@@ -57,7 +58,7 @@ class TierWatchStoriesTest {
     }
 
     private String row(String... columns) {
-        var relations = broker().relations();
+        var relations = broker().part(RelationGraph.class);
         var wanted = Objects.requireNonNull(relations.catalog().sources().get("tiered_replicas"))
                 .relation()
                 .select(List.of(columns));

@@ -73,6 +73,7 @@ public final class World {
     private static final long CREATION_LIMIT_MS = 60_000;
 
     private final long seed;
+    private boolean hasCoreOnly;
     private final Timeline timeline;
     private final SimNetwork network;
     private final SimZooKeeper zooKeeper;
@@ -144,6 +145,15 @@ public final class World {
         clone.zooKeeper.restore(zooKeeper.tree().backUp());
         brokers.forEach((id, node) -> clone.add(node.copyInto(clone, sameAddresses)));
         return clone;
+    }
+
+    /** Leaves out the optional parts of the brokers that start from now on. */
+    void useCoreOnly() {
+        hasCoreOnly = true;
+    }
+
+    boolean hasCoreOnly() {
+        return hasCoreOnly;
     }
 
     public long seed() {

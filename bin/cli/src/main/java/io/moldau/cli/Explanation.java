@@ -1,8 +1,8 @@
 package io.moldau.cli;
 
 import io.moldau.admin.UnreachableException;
-import io.moldau.broker.StartupException;
 import io.moldau.broker.maintenance.recover.RecoveryException;
+import io.moldau.broker.startup.StartupException;
 import io.moldau.cli.common.Failure;
 import io.moldau.config.ConfigException;
 import io.moldau.consumer.ConsumeException;

@@ -6,6 +6,7 @@ import io.moldau.admin.Futures;
 import io.moldau.admin.PartialResult;
 import io.moldau.broker.Broker;
 import io.moldau.broker.log.store.OpeningProgress;
+import io.moldau.broker.parts.RelationGraph;
 import io.moldau.broker.security.SecurityView;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.ClientConfig;
@@ -357,7 +358,7 @@ public final class BrokerHttp implements AutoCloseable {
             Broker current = broker;
             if (current != null) {
                 RegistryMetrics.write(current.monitoring().metrics(), out);
-                RuleMetrics.write(current.relations().rules().report(), out);
+                RuleMetrics.write(current.part(RelationGraph.class).rules().report(), out);
                 TelemetryMetrics.write(current.clientMetrics(), out);
                 GroupLagReader reader = lags;
                 StateMetrics.write(

@@ -8,6 +8,7 @@ import io.moldau.admin.Futures;
 import io.moldau.admin.GroupListing;
 import io.moldau.admin.TopicDescription;
 import io.moldau.broker.Broker;
+import io.moldau.broker.parts.RelationGraph;
 import io.moldau.http.history.History;
 import io.moldau.http.history.Measure;
 import io.moldau.http.history.Series;
@@ -61,7 +62,11 @@ final class HistoryResource implements Resource, AutoCloseable {
     /** Samples the cluster of a broker from now on. */
     void start(Broker broker, InstantSource clock) {
         start(new History(
-                broker.relations().catalog(), broker.relations().gatherer(), broker::image, clock, (delayMs, task) -> {
+                broker.part(RelationGraph.class).catalog(),
+                broker.part(RelationGraph.class).gatherer(),
+                broker::image,
+                clock,
+                (delayMs, task) -> {
                     var unused = thread.schedule(task, delayMs, TimeUnit.MILLISECONDS);
                 }));
     }

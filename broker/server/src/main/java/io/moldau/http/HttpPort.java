@@ -1,6 +1,6 @@
 package io.moldau.http;
 
-import io.moldau.broker.StartupException;
+import io.moldau.broker.startup.StartupException;
 import io.moldau.config.HostPort;
 import io.moldau.http.Site.Route;
 import io.moldau.protocol.runtime.Loop;

@@ -2,14 +2,15 @@ package io.moldau.server;
 
 import io.moldau.broker.Broker;
 import io.moldau.broker.BrokerPorts;
-import io.moldau.broker.StartupException;
 import io.moldau.broker.inspect.query.h2.H2Engine;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.MetaProperties;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.file.BootId;
 import io.moldau.broker.log.file.FileDisk;
+import io.moldau.broker.parts.StandardParts;
 import io.moldau.broker.plugin.Plugins;
+import io.moldau.broker.startup.StartupException;
 import io.moldau.broker.tier.bucket.ObjectStore;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
@@ -202,18 +203,26 @@ final class LocalBroker implements RunningBroker {
         return new BrokerPorts(
                 SystemClock.INSTANCE,
                 new SecureRandom(),
-                loops.controller(),
-                loops.network(),
-                loops.partitions(),
-                loops.background(),
-                loops.jobThreads(),
-                loops.conversionThreads(),
-                loops.readThreads(),
-                loops.quorumThread(),
+                new BrokerPorts.Threads(
+                        loops.controller(),
+                        loops.network(),
+                        loops.partitions(),
+                        loops.background(),
+                        loops.jobThreads(),
+                        loops.conversionThreads(),
+                        loops.readThreads(),
+                        loops.quorumThread()),
+                new BrokerPorts.Machine(
+                        disks,
+                        LocalBroker::hostName,
+                        bootId,
+                        JmxMetrics.port(),
+                        Runtime.getRuntime().maxMemory(),
+                        LocalBroker::exit,
+                        Holds.of(config, bootId)),
                 setup -> new MicroRaftConsensus(setup), // a method reference would load the engine in every broker
                 new NettyTransport(loops.networkGroup(), loops.resolver()),
                 SystemSecurity.INSTANCE,
-                H2Engine.of(QueryConfig.of(config.settings())),
                 address == null
                         ? null
                         : new ZkMetadataStore(
@@ -223,17 +232,10 @@ final class LocalBroker implements RunningBroker {
                                         : ZkEnsemble.ofBroker(address, config.settings()),
                                 config.zooKeeper().sessionTimeoutMs(),
                                 config.zooKeeper().connectionTimeoutMs()),
-                disks,
-                LocalBroker::hostName,
-                bootId,
-                JmxMetrics.port(),
-                Runtime.getRuntime().maxMemory(),
-                LocalBroker::exit,
                 new LogbackLevels(),
-                Holds.of(config, bootId),
                 alarms,
                 plugins,
-                bucket);
+                new StandardParts(H2Engine.of(QueryConfig.of(config.settings())), bucket));
     }
 
     private static EmbeddedZooKeeper startZooKeeper(BrokerConfig config) throws IOException {

@@ -1,6 +1,6 @@
 package io.moldau.server;
 
-import io.moldau.broker.StartupException;
+import io.moldau.broker.startup.StartupException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.util.Objects;

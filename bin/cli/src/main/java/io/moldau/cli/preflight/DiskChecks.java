@@ -2,8 +2,6 @@ package io.moldau.cli.preflight;
 
 import io.moldau.admin.LogDirDescription;
 import io.moldau.admin.Probe;
-import io.moldau.broker.BrokerIdentity;
-import io.moldau.broker.StartupException;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.MetaProperties;
 import io.moldau.broker.log.checkpoint.QuarantineFile;
@@ -11,6 +9,8 @@ import io.moldau.broker.log.checkpoint.TierFile;
 import io.moldau.broker.log.directory.PartitionDirectory;
 import io.moldau.broker.log.file.FileDisk;
 import io.moldau.broker.maintenance.stray.StrayAlarm;
+import io.moldau.broker.startup.BrokerIdentity;
+import io.moldau.broker.startup.StartupException;
 import io.moldau.cli.diagnosis.ZooKeeperNodes;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.TopicTiering;

@@ -5,6 +5,7 @@ import io.moldau.broker.BrokerPorts;
 import io.moldau.broker.api.configs.LogLevels;
 import io.moldau.broker.inspect.query.SqlEngine;
 import io.moldau.broker.log.file.FileDisk;
+import io.moldau.broker.parts.StandardParts;
 import io.moldau.broker.tier.bucket.ObjectStore;
 import io.moldau.broker.tier.store.DirectoryStore;
 import io.moldau.config.BrokerConfig;
@@ -66,32 +67,33 @@ final class RunningBroker {
         BrokerPorts ports = new BrokerPorts(
                 SystemClock.INSTANCE,
                 new SecureRandom(),
-                loops.controller(),
-                loops.network(),
-                loops.partitions(),
-                loops.background(),
-                loops.jobThreads(),
-                loops.conversionThreads(),
-                loops.readThreads(),
-                loops.quorumThread(),
+                new BrokerPorts.Threads(
+                        loops.controller(),
+                        loops.network(),
+                        loops.partitions(),
+                        loops.background(),
+                        loops.jobThreads(),
+                        loops.conversionThreads(),
+                        loops.readThreads(),
+                        loops.quorumThread()),
+                new BrokerPorts.Machine(
+                        List.of(disk),
+                        () -> RunningCluster.HOST,
+                        "embedded",
+                        -1,
+                        Math.min(MAX_HEAP_BYTES, Runtime.getRuntime().maxMemory()),
+                        reason -> fail(new IllegalStateException(reason)),
+                        List.of("broker " + config.brokerId())),
                 setup -> {
                     throw new IllegalStateException("an embedded cluster has no quorum");
                 },
                 new NettyTransport(loops.networkGroup(), loops.resolver()),
                 security,
-                SqlEngine.DISABLED,
                 store,
-                List.of(disk),
-                () -> RunningCluster.HOST,
-                "embedded",
-                -1,
-                Math.min(MAX_HEAP_BYTES, Runtime.getRuntime().maxMemory()),
-                reason -> fail(new IllegalStateException(reason)),
                 new NoLevels(),
-                List.of("broker " + config.brokerId()),
                 new Alarms(),
                 new NoPlugins(loops.background()),
-                bucket);
+                new StandardParts(SqlEngine.DISABLED, bucket));
         this.started = Broker.startWithoutMetrics(config, ports);
     }
 

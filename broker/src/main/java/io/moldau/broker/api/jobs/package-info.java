@@ -1,4 +1,4 @@
-/** The handlers of Moldau's own APIs for jobs and scans. */
+/** The requests and relations that show a broker's jobs, and cancel them. */
 @NullMarked
 package io.moldau.broker.api.jobs;
 

@@ -1,5 +1,8 @@
-package io.moldau.broker;
+package io.moldau.broker.parts;
 
+import io.moldau.broker.BrokerContext;
+import io.moldau.broker.BrokerPorts;
+import io.moldau.broker.ReplicationGraph;
 import io.moldau.broker.control.Forwarder;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.metadata.FeatureLevels;
@@ -40,7 +43,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The part of a broker's graph that keeps older records in a bucket. Only a broker with a bucket has it. */
-final class TierGraph implements Part {
+final class TierGraph {
     private final BrokerContext broker;
     private final TierPorts ports;
     private final EpochRequests epochs;
@@ -74,7 +77,7 @@ final class TierGraph implements Part {
                 () -> RemoteConfig.of(broker.configs().broker().get().settings()),
                 () -> features.inForce().level(Feature.REMOTE) > 0,
                 broker::image,
-                broker.ports().background(),
+                broker.ports().threads().background(),
                 broker.ports().clock(),
                 broker.ports().random(),
                 broker.jobs(),
@@ -86,9 +89,9 @@ final class TierGraph implements Part {
                 RestoreGraph.topicFiles(broker)::ensure);
         this.readers = new RemoteReaders(
                 ports,
-                broker.ports().readThreads(),
+                broker.ports().threads().readThreads(),
                 meters,
-                broker.ports().partitionLoops().size());
+                broker.ports().threads().partitionLoops().size());
         replication.observe(loop -> {
             var readerOf = readers.on(loop);
             TierShard shard = new TierShard(ports, loop, replica -> {
@@ -105,13 +108,9 @@ final class TierGraph implements Part {
         broker.metadata().listen(deletions::onImage);
     }
 
-    /** What every write to the bucket has to pass; null for a broker without a bucket. */
-    static @Nullable WriterGuard guardOf(BrokerContext broker, FeatureLevels features) {
+    /** What every write to the bucket has to pass. */
+    static WriterGuard guardOf(BrokerContext broker, ObjectStore store, FeatureLevels features) {
         BrokerPorts ports = broker.ports();
-        ObjectStore store = ports.bucket();
-        if (store == null) {
-            return null;
-        }
         return new WriterGuard(
                 new WriterTokens(
                         new Bucket(store, broker.loop()),
@@ -134,7 +133,8 @@ final class TierGraph implements Part {
         if (address == null) {
             return null;
         }
-        List<String> logDirs = broker.ports().disks().stream().map(Disk::name).toList();
+        List<String> logDirs =
+                broker.ports().machine().disks().stream().map(Disk::name).toList();
         ZooKeeperConfig zooKeeper = broker.config().zooKeeper();
         String store = zooKeeper.embedded()
                 ? broker.config().quorum().voters() + " in " + logDirs
@@ -164,7 +164,8 @@ final class TierGraph implements Part {
         duties.add(new StartCheck(replica, use));
         duties.addAll(uploads.of(replica));
         duties.add(new UseNote(replica, use));
-        duties.add(new Recall(replica, recallTurns, recallChecks, broker.ports().jobThreads()));
+        duties.add(new Recall(
+                replica, recallTurns, recallChecks, broker.ports().threads().jobThreads()));
         duties.add(new Release(replica, recallChecks));
         return duties;
     }

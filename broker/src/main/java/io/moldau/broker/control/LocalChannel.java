@@ -1,6 +1,5 @@
-package io.moldau.broker;
+package io.moldau.broker.control;
 
-import io.moldau.broker.control.ControllerRequests;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.publish.BrokerChannel;
 import io.moldau.controller.publish.ChannelMetrics;
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Carries the controller's requests to the broker in the same process, without the network; the controller reaches
  * other brokers through another channel. On the controller loop.
  */
-final class LocalChannel implements BrokerChannel {
+public final class LocalChannel implements BrokerChannel {
 
     private final int brokerId;
     private final ControllerRequests controllerRequests;
@@ -23,7 +22,8 @@ final class LocalChannel implements BrokerChannel {
     /** The metrics of the requests to this broker, which do not wait; null while it is not the controller. */
     private ChannelMetrics.@Nullable Requests own;
 
-    LocalChannel(int brokerId, ControllerRequests controllerRequests, BrokerChannel others, ChannelMetrics metrics) {
+    public LocalChannel(
+            int brokerId, ControllerRequests controllerRequests, BrokerChannel others, ChannelMetrics metrics) {
         this.brokerId = brokerId;
         this.controllerRequests = controllerRequests;
         this.others = others;

@@ -1,7 +1,15 @@
-package io.moldau.broker;
+package io.moldau.broker.parts;
 
+import io.moldau.broker.BrokerContext;
+import io.moldau.broker.BrokerPorts;
+import io.moldau.broker.Part;
+import io.moldau.broker.ReplicationGraph;
+import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.configs.TieringRules;
+import io.moldau.broker.api.tier.CheckRecallHandler;
+import io.moldau.broker.api.tier.DescribeRetentionHandler;
 import io.moldau.broker.metrics.MetricTable;
+import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.snapshot.DiskGrowth;
 import io.moldau.broker.snapshot.Source;
 import io.moldau.broker.tier.watch.MissingBucket;
@@ -16,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** The part of a broker's graph that shows tiered storage to operators. A broker without a bucket has it as well. */
 final class TierWatchGraph implements Part {
     private final BrokerContext broker;
+    private final Partitions partitions;
     private final @Nullable TierGraph tier;
     private final @Nullable TierWatch watch;
 
@@ -28,6 +37,7 @@ final class TierWatchGraph implements Part {
         BrokerPorts ports = broker.ports();
         this.broker = broker;
         this.tier = tier;
+        this.partitions = replication.partitions();
         if (tier == null) {
             this.watch = null;
             MissingBucket missing = new MissingBucket(ports.alarms(), broker.loop());
@@ -44,6 +54,13 @@ final class TierWatchGraph implements Part {
                             growth::msUntilFull,
                             tier.deletions()::failure));
         }
+    }
+
+    @Override
+    public List<ApiHandler<?>> handlers() {
+        return List.of(
+                new CheckRecallHandler(partitions),
+                new DescribeRetentionHandler(partitions, broker.ports().clock()));
     }
 
     @Override

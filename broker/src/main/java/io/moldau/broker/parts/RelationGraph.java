@@ -1,5 +1,9 @@
-package io.moldau.broker;
+package io.moldau.broker.parts;
 
+import io.moldau.broker.BrokerContext;
+import io.moldau.broker.BrokerPorts;
+import io.moldau.broker.OptionalParts;
+import io.moldau.broker.Part;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.query.DescribeRelationsHandler;
 import io.moldau.broker.api.query.FetchRelationsHandler;
@@ -8,6 +12,7 @@ import io.moldau.broker.api.rules.AlterRulesHandler;
 import io.moldau.broker.api.rules.DescribeRulesHandler;
 import io.moldau.broker.api.rules.FetchChangesHandler;
 import io.moldau.broker.inspect.query.Queries;
+import io.moldau.broker.inspect.query.SqlEngine;
 import io.moldau.broker.inspect.relations.Catalog;
 import io.moldau.broker.inspect.relations.ClusterGatherer;
 import io.moldau.broker.inspect.relations.Gatherer;
@@ -24,26 +29,33 @@ import java.util.List;
 /** The part of a broker's graph that offers its state as relations. Any thread. */
 public final class RelationGraph implements Part {
     private final Catalog catalog = new Catalog();
-    private final BrokerContext broker;
+    private final OptionalParts.Core core;
     private final LocalFragments local;
     private final Gatherer gatherer;
     private final Queries queries;
     private final LocalChanges changes;
     private final Rules rules;
 
-    RelationGraph(BrokerContext broker) {
+    RelationGraph(OptionalParts.Core core, SqlEngine sql) {
+        BrokerContext broker = core.broker();
         BrokerPorts ports = broker.ports();
         CurrentBrokerConfig current = broker.configs().broker();
-        this.broker = broker;
+        this.core = core;
         this.local = new LocalFragments(
-                broker.id(), catalog, broker.loop(), ports.background(), ports.clock(), ports.heapBytes());
-        this.gatherer = new ClusterGatherer(catalog, local, broker::image, broker.peers(), ports.background());
+                broker.id(),
+                catalog,
+                broker.loop(),
+                ports.threads().background(),
+                ports.clock(),
+                ports.machine().heapBytes());
+        this.gatherer = new ClusterGatherer(
+                catalog, local, broker::image, broker.peers(), ports.threads().background());
         this.queries = new Queries(
                 catalog,
                 gatherer,
-                ports.sql(),
+                sql,
                 broker.loop(),
-                ports.background(),
+                ports.threads().background(),
                 QueryConfig.of(broker.config().settings()));
         RuleContext context = new RuleContext(
                 broker.id(),
@@ -51,12 +63,23 @@ public final class RelationGraph implements Part {
                 catalog,
                 broker::image,
                 broker.peers(),
-                ports.background(),
-                ports.jobThreads(),
-                ports.heapBytes());
+                ports.threads().background(),
+                ports.threads().jobThreads(),
+                ports.machine().heapBytes());
         this.changes = new LocalChanges(local, context);
         this.rules = new Rules(context, ports.store(), changes);
         current.listen(changed -> rules.reconfigure());
+        catalog.registerFixed(core.relations());
+    }
+
+    @Override
+    public void start() {
+        rules.start(core.membership(), core.control().controller());
+    }
+
+    @Override
+    public void stop() {
+        rules.stop();
     }
 
     /** The relations of this broker. */
@@ -86,7 +109,7 @@ public final class RelationGraph implements Part {
     public List<ApiHandler<?>> handlers() {
         return List.of(
                 new FetchRelationsHandler(local),
-                new DescribeRelationsHandler(catalog, broker.loop()),
+                new DescribeRelationsHandler(catalog, core.broker().loop()),
                 new QueryHandler(queries),
                 new FetchChangesHandler(changes),
                 new AlterRulesHandler(rules),

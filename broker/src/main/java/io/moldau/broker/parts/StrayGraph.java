@@ -1,5 +1,9 @@
-package io.moldau.broker;
+package io.moldau.broker.parts;
 
+import io.moldau.broker.BrokerContext;
+import io.moldau.broker.BrokerPorts;
+import io.moldau.broker.LogGraph;
+import io.moldau.broker.Part;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.stray.AlterStrayHandler;
 import io.moldau.broker.api.stray.DescribeStraysHandler;
@@ -36,7 +40,7 @@ record StrayGraph(BrokerContext broker, LogGraph logs, Controller controller, Li
                 tiers,
                 broker::image,
                 broker.configs().topics()::of,
-                ports.background(),
+                ports.threads().background(),
                 broker.loop(),
                 ports.clock(),
                 ports.random());
@@ -55,7 +59,7 @@ record StrayGraph(BrokerContext broker, LogGraph logs, Controller controller, Li
     public List<Source<?>> relations() {
         StrayFiles files = new StrayFiles(
                 logs.store(),
-                broker.ports().background(),
+                broker.ports().threads().background(),
                 broker.loop(),
                 broker.ports().clock());
         return OwnershipRelations.sources(broker.id(), files::find, controller::image);

@@ -1,4 +1,4 @@
-package io.moldau.broker;
+package io.moldau.broker.listeners;
 
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.MetadataCache;

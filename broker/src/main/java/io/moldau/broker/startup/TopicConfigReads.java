@@ -1,4 +1,4 @@
-package io.moldau.broker;
+package io.moldau.broker.startup;
 
 import io.moldau.broker.metadata.TopicConfigs;
 import io.moldau.config.TopicConfig;
@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * notification of its settings, and its logs must start with the stored settings. Partitions of one topic that are
  * created at the same time share one read, even thousands of them. On the controller loop.
  */
-final class TopicConfigReads implements BiConsumer<String, Consumer<TopicConfig>> {
+public final class TopicConfigReads implements BiConsumer<String, Consumer<TopicConfig>> {
 
     private final ConfigFeed feed;
     private final TopicConfigs configs;
@@ -25,7 +25,7 @@ final class TopicConfigReads implements BiConsumer<String, Consumer<TopicConfig>
     /** The callbacks that wait for the settings of each topic; at most as many as partitions that are being created. */
     private final Map<String, List<Consumer<TopicConfig>>> waiting = new HashMap<>();
 
-    TopicConfigReads(ConfigFeed feed, TopicConfigs configs, UnconfirmedTopics unconfirmed) {
+    public TopicConfigReads(ConfigFeed feed, TopicConfigs configs, UnconfirmedTopics unconfirmed) {
         this.unconfirmed = unconfirmed;
         this.feed = feed;
         this.configs = configs;

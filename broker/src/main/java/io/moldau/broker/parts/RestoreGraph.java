@@ -1,5 +1,9 @@
-package io.moldau.broker;
+package io.moldau.broker.parts;
 
+import io.moldau.broker.BrokerContext;
+import io.moldau.broker.BrokerPorts;
+import io.moldau.broker.ControlPlane;
+import io.moldau.broker.Part;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.tier.DescribeRemoteClusterHandler;
 import io.moldau.broker.api.tier.DescribeRemoteTopicsHandler;

@@ -1,5 +1,9 @@
-package io.moldau.broker;
+package io.moldau.broker.parts;
 
+import io.moldau.broker.BrokerContext;
+import io.moldau.broker.BrokerPorts;
+import io.moldau.broker.GroupGraph;
+import io.moldau.broker.Part;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.group.GroupCalls;
 import io.moldau.broker.api.share.AlterShareGroupOffsetsHandler;
@@ -79,16 +83,18 @@ final class ShareGraph implements Part {
                 letterTopics,
                 new LetterAlarm(broker.loop(), ports.alarms()),
                 ports.clock(),
-                ports.readThreads(),
-                ports.conversionThreads());
+                ports.threads().readThreads(),
+                ports.threads().conversionThreads());
         handlers.add(new WriteDeadLettersHandler(letterTopics));
         for (PartitionShard shard : partitions.shards()) {
             ShareStateStore store = shareStates(shard.loop());
             var leaders = new LetterCalls(broker.id(), shard.loop(), letterTopics, broker.peers());
             var letters = new LetterWriter(shard.loop(), letterPorts, leaders);
-            shards.put(shard, new ShareShard(shard, ports.clock(), ports.readThreads(), store, letters, settings));
+            shards.put(
+                    shard,
+                    new ShareShard(shard, ports.clock(), ports.threads().readThreads(), store, letters, settings));
         }
-        this.sessions = new ShareSessions(ports.heapBytes());
+        this.sessions = new ShareSessions(ports.machine().heapBytes());
         features.listen(() -> {
             if (features.inForce().level(Feature.SHARE) == 0) {
                 sessions.endAll();
@@ -147,7 +153,7 @@ final class ShareGraph implements Part {
     @Override
     public List<Source<?>> relations() {
         var coordinators = new CoordinatorRelations(
-                broker.id(), broker.loop(), broker.ports().heapBytes());
+                broker.id(), broker.loop(), broker.ports().machine().heapBytes());
         List<Source<?>> all = new ArrayList<>(new ShareGroupRelations(coordinators, groups.shards()).sources());
         all.addAll(new ShareRelations(broker.id(), broker.loop(), broker.ports().clock(), List.copyOf(shards.values()))
                 .sources());

@@ -1,4 +1,4 @@
-package io.moldau.broker.api.jobs;
+package io.moldau.broker.api.scan;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.maintenance.scan.ReplicaScanner;

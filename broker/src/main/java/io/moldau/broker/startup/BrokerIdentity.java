@@ -1,4 +1,4 @@
-package io.moldau.broker;
+package io.moldau.broker.startup;
 
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.MetaProperties;
@@ -90,7 +90,7 @@ public record BrokerIdentity(int brokerId, Map<Disk, Optional<MetaProperties>> d
 
     /** The cluster that the directories name; null if none does. */
     @Nullable
-    String clusterId() {
+    public String clusterId() {
         return directories.values().stream()
                 .flatMap(found -> found.map(MetaProperties::clusterId).stream())
                 .findFirst()
@@ -98,7 +98,7 @@ public record BrokerIdentity(int brokerId, Map<Disk, Optional<MetaProperties>> d
     }
 
     /** Writes the final broker id and the cluster id to every directory that can be read. */
-    void claim(int finalBrokerId, String clusterId) {
+    public void claim(int finalBrokerId, String clusterId) {
         directories.forEach((disk, found) -> {
             String directoryId = found.map(MetaProperties::directoryId).orElse(null);
             MetaProperties wanted = new MetaProperties(finalBrokerId, clusterId, directoryId);

@@ -1,4 +1,4 @@
-package io.moldau.broker;
+package io.moldau.broker.startup;
 
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.store.LogStore;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Marks topics as {@link TopicConfig#isUnconfirmed unconfirmed} when their settings may be lost or out of date: in the
  * store, so that every replica holds its records and an operator sees it. On the controller loop.
  */
-final class UnconfirmedTopics {
+public final class UnconfirmedTopics {
 
     private static final Logger LOG = LoggerFactory.getLogger(UnconfirmedTopics.class);
     private static final long RETRY_MS = 1_000;
@@ -42,7 +42,8 @@ final class UnconfirmedTopics {
     private final StoredConfigs configs;
     private final LogStore logs;
 
-    UnconfirmedTopics(MetadataStore store, Loop loop, TopicFacts.Source facts, StoredConfigs configs, LogStore logs) {
+    public UnconfirmedTopics(
+            MetadataStore store, Loop loop, TopicFacts.Source facts, StoredConfigs configs, LogStore logs) {
         this.store = store;
         this.loop = loop;
         this.facts = facts;

@@ -1,4 +1,4 @@
-package io.moldau.broker;
+package io.moldau.broker.startup;
 
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.WitnessFile;
@@ -18,6 +18,8 @@ import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.StoredNode;
 import io.moldau.controller.store.VerifiedStore;
 import io.moldau.controller.store.WitnessNode;
+import io.moldau.protocol.runtime.Background;
+import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -37,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * directory. So the store's count is a directory's, or one more, unless one of them was restored. Epochs cannot show
  * that: in a restored store they grow again while the broker is away. On the controller loop.
  */
-final class Witness {
+public final class Witness {
 
     private static final Logger LOG = LoggerFactory.getLogger(Witness.class);
     private static final long RETRY_MS = 1_000;
@@ -45,9 +47,12 @@ final class Witness {
     /** The node is created again at this version, because a migration writes a node once for each version. */
     private static final int MAX_VERSION = 10;
 
+    /** What it uses of its broker. */
+    public record Ports(Loop controllerLoop, Background background, Clock clock, boolean hasBucket) {}
+
     private final int brokerId;
     private final String clusterId;
-    private final BrokerPorts ports;
+    private final Ports ports;
     private final Loop loop;
     private final VerifiedStore store;
     private final UnconfirmedTopics topics;
@@ -78,10 +83,10 @@ final class Witness {
     private boolean changed;
     private boolean distrusted;
 
-    Witness(
+    public Witness(
             int brokerId,
             String clusterId,
-            BrokerPorts ports,
+            Ports ports,
             VerifiedStore store,
             StoredConfigs configs,
             UnconfirmedTopics topics,
@@ -124,13 +129,13 @@ final class Witness {
      * @param wasMember whether the log directories named this cluster before this start
      * @return whether the replicas may differ from what the store says of them; that is on disk by then
      */
-    CompletableFuture<Boolean> compare(boolean wasMember) {
+    public CompletableFuture<Boolean> compare(boolean wasMember) {
         List<LogDir> directories = onlineDirectories();
         return StartupSteps.inBackground(ports.background(), loop, () -> read(directories))
                 .thenCompose(files -> {
                     CompletableFuture<Boolean> differs = new CompletableFuture<>();
                     Runnable comparison = () -> readNode(() -> compare(files, differs::complete));
-                    if ((wasMember || logs.logs().isEmpty()) && ports.bucket() == null) {
+                    if ((wasMember || logs.logs().isEmpty()) && !ports.hasBucket()) {
                         comparison.run();
                     } else {
                         // The logs may have the producer ids of a cluster whose metadata is lost, and so may a topic
@@ -171,7 +176,7 @@ final class Witness {
     }
 
     /** A log knows more than the store, which no count has shown: the disks come from Kafka or an earlier release. */
-    void onLogAhead() {
+    public void onLogAhead() {
         if (!distrusted) {
             distrust("a log has a later leader epoch", differs -> {});
         }
@@ -199,7 +204,7 @@ final class Witness {
     }
 
     /** Counts from now on. Not before the registration: another process may have this broker's id. */
-    void start() {
+    public void start() {
         counting = true;
         count();
     }
@@ -209,7 +214,7 @@ final class Witness {
      *
      * @return completes when the count is written, or after a second without the store
      */
-    CompletableFuture<Void> countStop() {
+    public CompletableFuture<Void> countStop() {
         CompletableFuture<Void> counted = new CompletableFuture<>();
         loop.run(() -> {
             if (counting) {
@@ -223,12 +228,12 @@ final class Witness {
         return counted;
     }
 
-    void stop() {
+    public void stop() {
         counting = false;
     }
 
     /** Counts a change of the cluster or of its settings. Those that arrive during a write share the next one. */
-    void count() {
+    public void count() {
         changed = true;
         if (counting && !writing) {
             writing = true;

@@ -1,4 +1,4 @@
-package io.moldau.broker;
+package io.moldau.broker.startup;
 
 import org.jspecify.annotations.Nullable;
 

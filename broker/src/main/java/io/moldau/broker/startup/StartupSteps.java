@@ -1,4 +1,4 @@
-package io.moldau.broker;
+package io.moldau.broker.startup;
 
 import io.moldau.controller.store.Outcome;
 import io.moldau.protocol.runtime.Background;
@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * Turns callbacks into futures, so that the startup sequence reads from top to bottom. Every future completes on the
  * controller loop.
  */
-final class StartupSteps {
+public final class StartupSteps {
 
     private StartupSteps() {}
 
     /** A request to the metadata store; an error fails the step. */
-    static <T> CompletableFuture<T> storeRequest(Consumer<Consumer<Outcome<T>>> request) {
+    public static <T> CompletableFuture<T> storeRequest(Consumer<Consumer<Outcome<T>>> request) {
         CompletableFuture<T> step = new CompletableFuture<>();
         request.accept(outcome -> {
             if (outcome.isDone()) {
@@ -33,7 +33,7 @@ final class StartupSteps {
     }
 
     /** A call with a result or an error. */
-    static <T> CompletableFuture<T> call(Consumer<BiConsumer<@Nullable T, @Nullable Throwable>> request) {
+    public static <T> CompletableFuture<T> call(Consumer<BiConsumer<@Nullable T, @Nullable Throwable>> request) {
         CompletableFuture<T> step = new CompletableFuture<>();
         request.accept((result, error) -> {
             if (error != null) {
@@ -46,12 +46,12 @@ final class StartupSteps {
     }
 
     /** A step of a part that the broker may not have. */
-    static <P> CompletableFuture<?> ifPresent(Optional<P> part, Function<P, CompletableFuture<?>> step) {
+    public static <P> CompletableFuture<?> ifPresent(Optional<P> part, Function<P, CompletableFuture<?>> step) {
         return part.isPresent() ? step.apply(part.get()) : CompletableFuture.completedFuture(true);
     }
 
     /** A blocking call on a background thread. */
-    static <T> CompletableFuture<T> inBackground(Background background, Loop controllerLoop, Callable<T> work) {
+    public static <T> CompletableFuture<T> inBackground(Background background, Loop controllerLoop, Callable<T> work) {
         return call(done -> background.run(work, controllerLoop, done));
     }
 }

@@ -1,10 +1,12 @@
-package io.moldau.broker;
+package io.moldau.broker.parts;
 
+import io.moldau.broker.BrokerContext;
+import io.moldau.broker.Part;
+import io.moldau.broker.ReplicationGraph;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.audit.DescribeAuditHandler;
 import io.moldau.broker.api.audit.ReadReplicaHandler;
 import io.moldau.broker.api.audit.StartAuditHandler;
-import io.moldau.broker.api.tier.CheckRecallHandler;
 import io.moldau.broker.maintenance.audit.AuditMetric;
 import io.moldau.broker.maintenance.audit.AuditPorts;
 import io.moldau.broker.maintenance.audit.Auditor;
@@ -23,7 +25,7 @@ record AuditGraph(BrokerContext broker, Partitions partitions, Auditor auditor) 
                 broker::image,
                 broker.peers(),
                 broker.jobs(),
-                broker.ports().jobThreads());
+                broker.ports().threads().jobThreads());
         Auditor auditor = new Auditor(broker.config().storage().audit(), ports);
         replication.observe(loop -> auditor.observer());
         return new AuditGraph(broker, replication.partitions(), auditor);
@@ -34,8 +36,7 @@ record AuditGraph(BrokerContext broker, Partitions partitions, Auditor auditor) 
         return List.of(
                 new StartAuditHandler(auditor),
                 new DescribeAuditHandler(auditor),
-                new CheckRecallHandler(partitions),
-                new ReadReplicaHandler(partitions, broker.ports().jobThreads()));
+                new ReadReplicaHandler(partitions, broker.ports().threads().jobThreads()));
     }
 
     @Override

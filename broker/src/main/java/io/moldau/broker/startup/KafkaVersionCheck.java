@@ -1,4 +1,4 @@
-package io.moldau.broker;
+package io.moldau.broker.startup;
 
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
@@ -13,6 +13,7 @@ import io.moldau.protocol.message.ApiVersionsResponse;
 import io.moldau.protocol.runtime.Gather;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.transport.client.Call;
+import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.OldestReleases;
 import io.moldau.protocol.transport.client.RpcCallback;
 import io.moldau.protocol.transport.client.RpcChannel;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Finds out which releases of Kafka the cluster has, before this broker opens its logs and registers. On the controller
  * loop; used once.
  */
-final class KafkaVersionCheck {
+public final class KafkaVersionCheck {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaVersionCheck.class);
 
     /** A broker that hangs, or whose registration outlives it, must not prevent the start. */
@@ -40,11 +41,17 @@ final class KafkaVersionCheck {
 
     private static final long RETRY_MS = 100;
 
-    private final BrokerContext broker;
+    private final int brokerId;
+    private final String listener;
+    private final MetadataStore store;
+    private final Dialer dialer;
     private final CompletableFuture<Void> checked = new CompletableFuture<>();
 
-    private KafkaVersionCheck(BrokerContext broker) {
-        this.broker = broker;
+    private KafkaVersionCheck(int brokerId, String listener, MetadataStore store, Dialer dialer) {
+        this.brokerId = brokerId;
+        this.listener = listener;
+        this.store = store;
+        this.dialer = dialer;
     }
 
     /**
@@ -52,20 +59,21 @@ final class KafkaVersionCheck {
      * none: there it means the release of the Kafka broker that the file was written for. Kafka 2.8 serves a topic as if
      * each record had the topic's {@code message.format.version}, so no leader may ignore that setting.
      */
-    static CompletableFuture<BrokerConfig> completed(BrokerConfig file, BrokerPorts ports) {
+    public static CompletableFuture<BrokerConfig> completed(BrokerConfig file, MetadataStore store, Loop loop) {
         CompletableFuture<BrokerConfig> done = new CompletableFuture<>();
         if (file.zooKeeper().embedded() || file.settings().isSet(InterBrokerProtocol.KEY)) {
             done.complete(file);
         } else {
-            complete(file, ports, done);
+            complete(file, store, loop, done);
         }
         return done;
     }
 
-    private static void complete(BrokerConfig file, BrokerPorts ports, CompletableFuture<BrokerConfig> done) {
-        ports.store().read(FeatureNode.PATH, read -> {
+    private static void complete(
+            BrokerConfig file, MetadataStore store, Loop loop, CompletableFuture<BrokerConfig> done) {
+        store.read(FeatureNode.PATH, read -> {
             if (!read.isDone()) {
-                ports.controllerLoop().schedule(RETRY_MS, () -> complete(file, ports, done));
+                loop.schedule(RETRY_MS, () -> complete(file, store, loop, done));
             } else if (read.value().filter(FeatureNode::isOfOldController).isPresent()) {
                 LOG.info(
                         "takes {}={}: the key is not set, and the cluster's last Kafka controller ran with a value below 3.3",
@@ -81,31 +89,32 @@ final class KafkaVersionCheck {
     }
 
     /** Completes with a {@link StartupException} if a broker answers that is too old. */
-    static CompletableFuture<Void> check(BrokerContext broker) {
-        if (!broker.config().usesZooKeeper()) {
+    public static CompletableFuture<Void> check(int brokerId, BrokerConfig config, MetadataStore store, Dialer dialer) {
+        if (!config.usesZooKeeper()) {
             return CompletableFuture.completedFuture(null);
         }
-        KafkaVersionCheck neighbours = new KafkaVersionCheck(broker);
-        neighbours.read();
-        return neighbours.checked;
+        KafkaVersionCheck check =
+                new KafkaVersionCheck(brokerId, config.network().interBrokerListener(), store, dialer);
+        check.read();
+        return check.checked;
     }
 
     private void read() {
-        BrokerReader.read(broker.ports().store(), MetadataStore.NO_WATCH, registered -> {
+        BrokerReader.read(store, MetadataStore.NO_WATCH, registered -> {
             if (registered.isDone()) {
                 ask(registered.value().values());
             } else {
-                broker.loop().schedule(RETRY_MS, this::read);
+                dialer.loop().schedule(RETRY_MS, this::read);
             }
         });
     }
 
     private void ask(Collection<BrokerRegistration> registered) {
         List<Probe> probes = registered.stream()
-                .filter(other -> !other.isMoldau() && other.id() != broker.id())
-                .flatMap(other -> other.endpoint(broker.listener()).map(at -> new Probe(other.id(), at)).stream())
+                .filter(other -> !other.isMoldau() && other.id() != brokerId)
+                .flatMap(other -> other.endpoint(listener).map(at -> new Probe(other.id(), at)).stream())
                 .toList();
-        Gather.each(broker.loop(), probes, Probe::run, (List<Optional<String>> answers) -> {
+        Gather.each(dialer.loop(), probes, Probe::run, (List<Optional<String>> answers) -> {
             List<String> old = answers.stream().flatMap(Optional::stream).toList();
             if (old.isEmpty()) {
                 checked.complete(null);
@@ -133,8 +142,8 @@ final class KafkaVersionCheck {
         /** @param tooOld receives the name of the broker if it is too old */
         void run(Consumer<Optional<String>> tooOld) {
             done = tooOld;
-            limit = broker.loop().schedule(TIMEOUT_MS, this::close);
-            channel = RpcChannel.open(broker.dialer(), endpoint.address(), this);
+            limit = dialer.loop().schedule(TIMEOUT_MS, this::close);
+            channel = RpcChannel.open(dialer, endpoint.address(), this);
         }
 
         @Override
