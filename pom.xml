@@ -20,11 +20,20 @@
     <module>protocol/generator</module>
     <module>protocol</module>
     <module>controller</module>
+    <module>broker/core/log</module>
+    <module>broker/core/replication</module>
+    <module>broker/core/coordinators</module>
+    <module>broker/core/requests</module>
+    <module>broker/core/node</module>
+    <module>broker/parts/inspection</module>
+    <module>broker/parts/queues</module>
+    <module>broker/parts/tiering</module>
+    <module>broker/parts/maintenance</module>
     <module>broker</module>
     <module>producer-client</module>
     <module>consumer-client</module>
-    <module>protocol/admin</module>
-    <module>protocol/report</module>
+    <module>controller/admin</module>
+    <module>broker/report</module>
     <module>broker/plugins</module>
     <module>broker/s3</module>
     <module>broker/server</module>
@@ -147,7 +156,20 @@
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-producer-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-consumer-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-log</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-log</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-replication</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-replication</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-coordinators</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-coordinators</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-requests</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-requests</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-node</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-inspection</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-queues</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-tiering</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-tiering</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-maintenance</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-admin</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-report</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-report</artifactId><version>${project.version}</version><type>test-jar</type></dependency>

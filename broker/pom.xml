@@ -9,45 +9,13 @@
   </parent>
 
   <artifactId>moldau-broker</artifactId>
-  <description>Partition leaders and followers, their logs, and the requests that reach them</description>
-
-  <properties>
-    <test.forks>2</test.forks>
-  </properties>
+  <description>A broker with its core and all optional parts</description>
 
   <dependencies>
-    <dependency><groupId>io.moldau</groupId><artifactId>moldau-config</artifactId></dependency>
-    <dependency><groupId>io.moldau</groupId><artifactId>moldau-protocol</artifactId></dependency>
-    <dependency><groupId>io.moldau</groupId><artifactId>moldau-controller</artifactId></dependency>
-    <dependency><groupId>net.openhft</groupId><artifactId>chronicle-bytes</artifactId></dependency>
-    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
-    <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
-    <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>
-    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId></dependency>
-    <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-jmx</artifactId></dependency>
-    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.moldau</groupId><artifactId>moldau-protocol</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>io.moldau</groupId><artifactId>moldau-controller</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-pkitesting</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-node</artifactId></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-inspection</artifactId></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-queues</artifactId></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-tiering</artifactId></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-maintenance</artifactId></dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals><goal>test-jar</goal></goals>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -59,7 +59,11 @@
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-protocol</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-controller</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-log</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-replication</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-coordinators</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-requests</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-tiering</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 
   <build>

@@ -12,7 +12,7 @@
   <description>Runs the plug-ins that are written for Kafka, in a class loader of their own</description>
 
   <dependencies>
-    <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker</artifactId></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-requests</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-protocol</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>

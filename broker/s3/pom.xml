@@ -12,7 +12,7 @@
   <description>Reaches a bucket of S3 for tiered storage</description>
 
   <dependencies>
-    <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker</artifactId></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker-tiering</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sts</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></dependency>
