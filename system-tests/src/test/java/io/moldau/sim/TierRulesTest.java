@@ -78,7 +78,11 @@ class TierRulesTest {
                 old.endOffset(),
                 old.epochs(),
                 List.of(),
-                segments);
+                segments,
+                List.of(),
+                false,
+                0,
+                0);
         bucket.put(log.directory() + RemotePartition.MANIFEST, BucketJson.write(next));
     }
 
@@ -140,7 +144,8 @@ class TierRulesTest {
                         first.maxTimestampMs(),
                         first.lastAppendMs(),
                         crc.getValue(),
-                        0));
+                        0,
+                        List.of()));
         bucket.put(log.keyOf(first), bytes);
         rewrite(1, 0, 0, segments);
 

@@ -33,14 +33,6 @@ public record GroupReport(
         PartialResult<List<PartitionLag>> lags,
         Map<TopicPartition, MemberDescription> owners,
         @Nullable QueueReport queue) {
-    /** The report on a group that is no share group. */
-    public GroupReport(
-            GroupDescription group,
-            PartialResult<List<PartitionLag>> lags,
-            Map<TopicPartition, MemberDescription> owners) {
-        this(group, lags, owners, null);
-    }
-
     /** Asks for the lag of a group, as of {@code now}. */
     public static GroupReport of(Admin admin, GroupDescription group, Instant now) {
         if (group.listing().isShare()) {
@@ -93,7 +85,7 @@ public record GroupReport(
         }
         Set<TopicPartition> all = new TreeSet<>(committed.keySet());
         all.addAll(owners.keySet());
-        return new GroupReport(group, lags.apply(all, committed), owners);
+        return new GroupReport(group, lags.apply(all, committed), owners, null);
     }
 
     /** One row for each group. */

@@ -40,18 +40,6 @@ public record LeaderAndIsr(
         uncleanEpoch = recoveryState == LeaderRecoveryState.RECOVERING ? leaderEpoch : uncleanEpoch;
     }
 
-    /** A state without an earlier unclean election. */
-    public LeaderAndIsr(
-            int leader,
-            int leaderEpoch,
-            List<Integer> isr,
-            LeaderRecoveryState recoveryState,
-            int partitionEpoch,
-            int controllerEpoch,
-            List<Integer> lastInSync) {
-        this(leader, leaderEpoch, isr, recoveryState, partitionEpoch, controllerEpoch, lastInSync, -1, -1);
-    }
-
     /** A state in which no replica has left the ISR because of lost records. */
     public LeaderAndIsr(
             int leader,
@@ -60,7 +48,7 @@ public record LeaderAndIsr(
             LeaderRecoveryState recoveryState,
             int partitionEpoch,
             int controllerEpoch) {
-        this(leader, leaderEpoch, isr, recoveryState, partitionEpoch, controllerEpoch, List.of());
+        this(leader, leaderEpoch, isr, recoveryState, partitionEpoch, controllerEpoch, List.of(), -1, -1);
     }
 
     /** The state of a new partition. */

@@ -68,7 +68,7 @@ class StandbyTopicsTest extends StoreFixture {
 
     private static byte[] ledBy(int leader) {
         return PartitionStateNode.encode(
-                new LeaderAndIsr(leader, 0, List.of(leader), LeaderRecoveryState.RECOVERED, 0, 1, List.of()));
+                new LeaderAndIsr(leader, 0, List.of(leader), LeaderRecoveryState.RECOVERED, 0, 1, List.of(), -1, -1));
     }
 
     private Outcome<List<StoredTopic>> take() {

@@ -86,8 +86,8 @@ class LeaderElectionTest {
         LeaderAndIsr now = new LeaderAndIsr(leader, 5, ids(isr), LeaderRecoveryState.RECOVERED, 9, 1);
         PartitionImage partition = new PartitionImage(0, Assignment.of(List.of(1, 2, 3)), now);
         assertThat(LeaderElection.removeFromIsr(partition, 1, ids(live)::contains, 2))
-                .contains(
-                        new LeaderAndIsr(newLeader, 6, ids(newIsr), LeaderRecoveryState.RECOVERED, 10, 2, List.of(1)));
+                .contains(new LeaderAndIsr(
+                        newLeader, 6, ids(newIsr), LeaderRecoveryState.RECOVERED, 10, 2, List.of(1), -1, -1));
     }
 
     /**
@@ -114,7 +114,8 @@ class LeaderElectionTest {
         partition = partition.with(
                 LeaderElection.removeFromIsr(partition, 3, id -> true, 2).orElseThrow());
         assertThat(partition.leadership())
-                .isEqualTo(new LeaderAndIsr(-1, 9, List.of(), LeaderRecoveryState.RECOVERED, 13, 2, List.of(1, 2, 3)));
+                .isEqualTo(new LeaderAndIsr(
+                        -1, 9, List.of(), LeaderRecoveryState.RECOVERED, 13, 2, List.of(1, 2, 3), -1, -1));
     }
 
     /** After a power cut only this state says who was in sync. */

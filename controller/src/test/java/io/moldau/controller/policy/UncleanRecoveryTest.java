@@ -41,7 +41,8 @@ class UncleanRecoveryTest {
     }
 
     static ClusterImage image(String isr, String lastInSync, String live, ClusterChange... more) {
-        LeaderAndIsr offline = new LeaderAndIsr(-1, 5, ids(isr), LeaderRecoveryState.RECOVERED, 9, 1, ids(lastInSync));
+        LeaderAndIsr offline =
+                new LeaderAndIsr(-1, 5, ids(isr), LeaderRecoveryState.RECOVERED, 9, 1, ids(lastInSync), -1, -1);
         List<ClusterChange> changes = new ArrayList<>();
         for (int id : ids(live)) {
             changes.add(new BrokerAppeared(new BrokerRegistration(id, 1, List.of(), null, false, true)));

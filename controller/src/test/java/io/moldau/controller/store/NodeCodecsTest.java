@@ -162,7 +162,8 @@ class NodeCodecsTest {
 
     @Test
     void partitionStateWithoutAReplicaThatHasAllRecords() {
-        LeaderAndIsr led = new LeaderAndIsr(-1, 4, List.of(), LeaderRecoveryState.RECOVERED, 6, 3, List.of(2, 3));
+        LeaderAndIsr led =
+                new LeaderAndIsr(-1, 4, List.of(), LeaderRecoveryState.RECOVERED, 6, 3, List.of(2, 3), -1, -1);
         String json = "{\"version\":1,\"leader\":-1,\"leader_epoch\":4,\"controller_epoch\":3,\"isr\":[],"
                 + "\"moldau_last_in_sync\":[2,3]}";
         assertThat(text(PartitionStateNode.encode(led))).isEqualTo(json);

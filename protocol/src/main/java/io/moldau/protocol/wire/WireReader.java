@@ -116,24 +116,6 @@ public final class WireReader {
         return value | (last << 28);
     }
 
-    /** A zigzag varint of at most ten bytes. */
-    public long readVarlong() {
-        long value = 0;
-        for (int shift = 0; shift < 63; shift += 7) {
-            byte next = readInt8();
-            value |= (long) (next & 0x7f) << shift;
-            if (next >= 0) {
-                return (value >>> 1) ^ -(value & 1);
-            }
-        }
-        int last = readInt8();
-        if ((last & 0xfe) != 0) {
-            throw new InvalidFrameException("varint beyond 64 bits");
-        }
-        value |= (long) last << 63;
-        return (value >>> 1) ^ -(value & 1);
-    }
-
     /** The length or count of a compact field: −1 for null. */
     public int readCompactLength() {
         int lengthPlusOne = readUnsignedVarint();

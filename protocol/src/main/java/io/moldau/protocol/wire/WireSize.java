@@ -15,11 +15,6 @@ public final class WireSize {
         return (38 - Integer.numberOfLeadingZeros(value | 1)) / 7;
     }
 
-    public static int ofVarlong(long value) {
-        long zigzag = (value << 1) ^ (value >> 63);
-        return (70 - Long.numberOfLeadingZeros(zigzag | 1)) / 7;
-    }
-
     public static int ofString(@Nullable String text) {
         return Short.BYTES + (text == null ? 0 : ByteBufUtil.utf8Bytes(text));
     }

@@ -6,7 +6,6 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.util.ReferenceCounted;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,16 +126,6 @@ public final class WireWriter {
         buffer.writeByte(rest);
     }
 
-    /** A zigzag varint. */
-    public void writeVarlong(long value) {
-        long rest = (value << 1) ^ (value >> 63);
-        while ((rest & ~0x7fL) != 0) {
-            buffer.writeByte((int) (rest & 0x7f) | 0x80);
-            rest >>>= 7;
-        }
-        buffer.writeByte((int) rest);
-    }
-
     /**
      * Appends the length or count of a compact field.
      *
@@ -183,26 +172,6 @@ public final class WireWriter {
     /** Copies the readable bytes of {@code source}, without a length before them; its indexes stay. */
     public void copy(ByteBuf source) {
         buffer.writeBytes(source, source.readerIndex(), source.readableBytes());
-    }
-
-    /** The count, then every element. */
-    public <T> void writeList(@Nullable List<T> list, BiConsumer<T, WireWriter> element) {
-        writeInt32(list == null ? -1 : list.size());
-        writeElements(list, element);
-    }
-
-    /** The compact count, then every element. */
-    public <T> void writeCompactList(@Nullable List<T> list, BiConsumer<T, WireWriter> element) {
-        writeCompactLength(list == null ? -1 : list.size());
-        writeElements(list, element);
-    }
-
-    private <T> void writeElements(@Nullable List<T> list, BiConsumer<T, WireWriter> element) {
-        if (list != null) {
-            for (int i = 0; i < list.size(); i++) {
-                element.accept(list.get(i), this);
-            }
-        }
     }
 
     public void writeInt32List(@Nullable List<Integer> list) {

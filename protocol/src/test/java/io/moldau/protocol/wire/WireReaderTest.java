@@ -41,15 +41,6 @@ class WireReaderTest {
     }
 
     @Test
-    void varlongsHaveTenBytesAtMost() {
-        assertThat(reader("feffffffffffffffff01").readVarlong()).isEqualTo(Long.MAX_VALUE);
-        assertThat(reader("ffffffffffffffffff01").readVarlong()).isEqualTo(Long.MIN_VALUE);
-        assertThat(reader("01").readVarlong()).isEqualTo(-1);
-        refused("ffffffffffffffffff02", WireReader::readVarlong);
-        refused("8080808080808080808001", WireReader::readVarlong);
-    }
-
-    @Test
     void nullDiffersFromEmpty() {
         assertThat(reader("").readNullableString(-1)).isNull();
         assertThat(reader("").readNullableString(0)).isEmpty();

@@ -81,14 +81,10 @@ class WireWriterTest {
             WireWriter frame = new WireWriter(UnpooledByteBufAllocator.DEFAULT, 20);
             frame.writeUnsignedVarint((int) value);
             assertThat(frame.size()).as("%x seed %d", value, seed).isEqualTo(WireSize.ofUnsignedVarint((int) value));
-            int before = frame.size();
-            frame.writeVarlong(value);
-            assertThat(frame.size() - before).as("%x seed %d", value, seed).isEqualTo(WireSize.ofVarlong(value));
 
             ByteBuf bytes = (ByteBuf) frame.parts().get(0);
             WireReader in = new WireReader(bytes);
             assertThat(in.readUnsignedVarint()).isEqualTo((int) value);
-            assertThat(in.readVarlong()).isEqualTo(value);
             in.expectEnd();
             bytes.release();
         }

@@ -141,7 +141,8 @@ final class ObserverClients implements AutoCloseable {
                         false,
                         new Alarms(),
                         reason -> faults.add(new AssertionError(reason))),
-                MicroRaftConsensus::new);
+                MicroRaftConsensus::new,
+                0);
     }
 
     private void listen(BrokerConfig config, Quorum quorum) {

@@ -245,7 +245,8 @@ final class QuorumNode {
                         false,
                         alarms,
                         this::exit),
-                member::newEngine);
+                member::newEngine,
+                0);
         private final StoreClient client = new StoreClient(quorum.store(), loop, process.newChance(), world.history());
         private QuorumNetwork.@Nullable Listener hints;
 

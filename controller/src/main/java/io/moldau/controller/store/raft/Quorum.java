@@ -54,11 +54,6 @@ public final class Quorum {
     private volatile boolean cutOff;
     private Runnable onCutOff = () -> {};
 
-    /** A member that leaves a leader that hangs to the engine's timeout. */
-    public Quorum(QuorumContext context, Function<Consensus.Setup, Consensus> engines) {
-        this(context, engines, 0);
-    }
-
     /**
      * @param engines starts an engine, whenever this broker begins to hold the log
      * @param hangTimeoutMs the silence after which a broker counts as hung; 0 for none

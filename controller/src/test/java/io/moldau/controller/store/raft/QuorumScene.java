@@ -220,7 +220,8 @@ final class QuorumScene {
                             false,
                             alarms,
                             reason -> loop.execute(() -> onExit.accept(reason))),
-                    MicroRaftConsensus::new);
+                    MicroRaftConsensus::new,
+                    0);
         }
 
         @Override

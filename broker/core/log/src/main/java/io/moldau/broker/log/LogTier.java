@@ -118,16 +118,9 @@ public final class LogTier {
      * Deletes the sealed segments that end at or below an offset. The log start offset stays.
      *
      * @param offset the caller has proof that the bucket has this log's records from its start up to there
+     * @param stillProven asked once the deletion is noted on the disk, because the proof may age while the disk stalls;
+     *     completes on the loop. Unless it confirms, the segments stay
      * @return the number of deleted segments, on the loop; 0 if the log was truncated or closed meanwhile
-     */
-    public CompletableFuture<Integer> deleteLocalBelow(long offset, TopicConfig.Segments limits) {
-        return deleteLocalBelow(offset, limits, () -> CompletableFuture.completedFuture(true));
-    }
-
-    /**
-     * Like {@link #deleteLocalBelow(long, TopicConfig.Segments)}, for a proof that may age while the disk stalls.
-     *
-     * @param stillProven asked once the deletion is noted on the disk; completes on the loop. Unless it confirms, the segments stay
      */
     public CompletableFuture<Integer> deleteLocalBelow(
             long offset, TopicConfig.Segments limits, Supplier<CompletableFuture<Boolean>> stillProven) {

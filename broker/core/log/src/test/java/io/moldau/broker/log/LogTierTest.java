@@ -43,8 +43,8 @@ class LogTierTest {
     }
 
     private static void deleteLocalBelow(LogFixture fixture, Log log, long offset) {
-        var unused = fixture.onLoop(
-                () -> log.tier().deleteLocalBelow(offset, log.config().segments()));
+        var unused = fixture.onLoop(() -> log.tier()
+                .deleteLocalBelow(offset, log.config().segments(), () -> CompletableFuture.completedFuture(true)));
         fixture.scheduler.runReady();
     }
 

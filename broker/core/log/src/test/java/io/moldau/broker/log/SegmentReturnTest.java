@@ -82,8 +82,8 @@ class SegmentReturnTest {
                 aborted.addAll(TransactionIndex.parse(ByteBuffer.wrap(bytes)));
             }
         });
-        var unused = fixture.onLoop(
-                () -> log.tier().deleteLocalBelow(border, log.config().segments()));
+        var unused = fixture.onLoop(() -> log.tier()
+                .deleteLocalBelow(border, log.config().segments(), () -> CompletableFuture.completedFuture(true)));
         fixture.scheduler.runReady();
         assertThat(log.localStartOffset()).isEqualTo(border);
     }

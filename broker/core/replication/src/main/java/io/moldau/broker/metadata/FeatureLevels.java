@@ -63,11 +63,6 @@ public final class FeatureLevels {
     }
 
     /** Follows the live brokers and the settings; on the controller loop, at startup. */
-    public static FeatureLevels follow(MetadataStore store, MetadataCache metadata, CurrentBrokerConfig config) {
-        return follow(store, metadata, config, false);
-    }
-
-    /** The same for a broker that may have a bucket. */
     public static FeatureLevels follow(
             MetadataStore store, MetadataCache metadata, CurrentBrokerConfig config, boolean hasBucket) {
         FeatureLevels levels = new FeatureLevels(store, metadata::image, config, hasBucket);

@@ -32,17 +32,6 @@ public record PartitionState(
         uncleanEpoch = unclean ? leaderEpoch : uncleanEpoch;
     }
 
-    /** After a clean election. */
-    public PartitionState(
-            int leader,
-            int leaderEpoch,
-            int partitionEpoch,
-            List<Integer> isr,
-            List<Integer> replicas,
-            List<Integer> adding) {
-        this(leader, leaderEpoch, partitionEpoch, isr, replicas, adding, false, -1, -1);
-    }
-
     static PartitionState of(LeaderAndIsrPartitionState state) {
         return new PartitionState(
                 state.leader(),

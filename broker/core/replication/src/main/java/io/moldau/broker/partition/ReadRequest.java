@@ -25,19 +25,11 @@ public record ReadRequest(
 
     private static final long UNKNOWN = -1;
 
-    /** A request without a checksum. */
-    public ReadRequest(
-            Reader reader,
-            long offset,
-            int currentLeaderEpoch,
-            int lastFetchedEpoch,
-            long logStartOffset,
-            int maxBytes,
-            boolean minOneBatch,
-            boolean mayBlock) {
-        this(
+    /** The same request for another offset. */
+    ReadRequest at(long other) {
+        return new ReadRequest(
                 reader,
-                offset,
+                other,
                 currentLeaderEpoch,
                 lastFetchedEpoch,
                 logStartOffset,
@@ -47,26 +39,17 @@ public record ReadRequest(
                 UNKNOWN);
     }
 
-    /** A request that may wait for the disk. */
-    public ReadRequest(
-            Reader reader,
-            long offset,
-            int currentLeaderEpoch,
-            int lastFetchedEpoch,
-            long logStartOffset,
-            int maxBytes,
-            boolean minOneBatch) {
-        this(reader, offset, currentLeaderEpoch, lastFetchedEpoch, logStartOffset, maxBytes, minOneBatch, true);
-    }
-
-    /** The same request for another offset. */
-    ReadRequest at(long other) {
-        return new ReadRequest(
-                reader, other, currentLeaderEpoch, lastFetchedEpoch, logStartOffset, maxBytes, minOneBatch, mayBlock);
-    }
-
     /** A consumer's request to a leader. */
     public ReadRequest(long offset, int currentLeaderEpoch, int lastFetchedEpoch, int maxBytes, boolean minOneBatch) {
-        this(Reader.CONSUMER, offset, currentLeaderEpoch, lastFetchedEpoch, UNKNOWN, maxBytes, minOneBatch);
+        this(
+                Reader.CONSUMER,
+                offset,
+                currentLeaderEpoch,
+                lastFetchedEpoch,
+                UNKNOWN,
+                maxBytes,
+                minOneBatch,
+                true,
+                UNKNOWN);
     }
 }

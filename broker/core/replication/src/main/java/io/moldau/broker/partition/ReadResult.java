@@ -133,18 +133,7 @@ public record ReadResult(
     ReadResult withTransactions(long stableOffset, List<AbortedTransaction> transactions) {
         return stableOffset == lastStableOffset && transactions.isEmpty()
                 ? this
-                : new ReadResult(
-                        error,
-                        highWatermark,
-                        stableOffset,
-                        logStartOffset,
-                        slice,
-                        transactions,
-                        diverging,
-                        preferredReplica,
-                        isFinal,
-                        throttle,
-                        orderedStartOffset);
+                : with(stableOffset, transactions, throttle, orderedStartOffset);
     }
 
     /** The offsets of this result, without its slice, which the caller still has to close. */
@@ -157,36 +146,27 @@ public record ReadResult(
     ReadResult withOrderedStart(long offset) {
         return logStartOffset <= 0 || offset == orderedStartOffset
                 ? this
-                : new ReadResult(
-                        error,
-                        highWatermark,
-                        lastStableOffset,
-                        logStartOffset,
-                        slice,
-                        aborted,
-                        diverging,
-                        preferredReplica,
-                        isFinal,
-                        throttle,
-                        offset);
+                : with(lastStableOffset, aborted, throttle, offset);
     }
 
     /** This result with another throttle. */
     ReadResult withThrottle(Throttle limit) {
-        return limit == throttle
-                ? this
-                : new ReadResult(
-                        error,
-                        highWatermark,
-                        lastStableOffset,
-                        logStartOffset,
-                        slice,
-                        aborted,
-                        diverging,
-                        preferredReplica,
-                        isFinal,
-                        limit,
-                        orderedStartOffset);
+        return limit == throttle ? this : with(lastStableOffset, aborted, limit, orderedStartOffset);
+    }
+
+    private ReadResult with(long stableOffset, List<AbortedTransaction> transactions, Throttle limit, long ordered) {
+        return new ReadResult(
+                error,
+                highWatermark,
+                stableOffset,
+                logStartOffset,
+                slice,
+                transactions,
+                diverging,
+                preferredReplica,
+                isFinal,
+                limit,
+                ordered);
     }
 
     public boolean isError() {

@@ -32,25 +32,9 @@ public sealed interface Reader {
             @Nullable ReplicaChoice choice,
             boolean comparesReplicas)
             implements Reader {
-        /** A consumer that is a client. */
-        public Consumer(
-                String rack,
-                boolean mayReadFollowers,
-                boolean readCommitted,
-                byte format,
-                boolean knowsZstd,
-                @Nullable ReplicaChoice choice) {
-            this(rack, mayReadFollowers, readCommitted, format, knowsZstd, choice, false);
-        }
-
-        /** A consumer whose replica is chosen by its rack. */
-        public Consumer(String rack, boolean mayReadFollowers, boolean readCommitted, byte format, boolean knowsZstd) {
-            this(rack, mayReadFollowers, readCommitted, format, knowsZstd, null);
-        }
-
         /** A consumer that knows every format and codec. */
         public Consumer(String rack, boolean mayReadFollowers, boolean readCommitted) {
-            this(rack, mayReadFollowers, readCommitted, RecordBatch.MAGIC_V2, true);
+            this(rack, mayReadFollowers, readCommitted, RecordBatch.MAGIC_V2, true, null, false);
         }
     }
 

@@ -40,34 +40,6 @@ public record FetcherPorts(
         FetcherMetrics metrics,
         BooleanSupplier hasTopicIds) {
 
-    /** The ports in a cluster that has topic ids. */
-    public FetcherPorts(
-            int brokerId,
-            LongSupplier brokerEpoch,
-            ReplicationConfig config,
-            IntFunction<@Nullable HostPort> addresses,
-            Transport transport,
-            ClientSecurity security,
-            Clock clock,
-            RandomGenerator random,
-            ReplicationQuota followerQuota,
-            SuspectReports suspects,
-            FetcherMetrics metrics) {
-        this(
-                brokerId,
-                brokerEpoch,
-                config,
-                addresses,
-                transport,
-                security,
-                clock,
-                random,
-                followerQuota,
-                suspects,
-                metrics,
-                () -> true);
-    }
-
     /** Opens the connections of the fetchers on one loop; each fetcher has one request in flight. */
     Dialer dialer(String clientId, Loop loop) {
         int timeoutMs = config.socketTimeoutMs();

@@ -46,7 +46,9 @@ class CommittedReadsTest {
     private ReadResult read(Reader reader, long offset) {
         ReadResult result = fixture.on(
                 ZERO,
-                shard -> shard.require(ZERO).reads().read(new ReadRequest(reader, offset, -1, -1, -1, 1 << 20, true)));
+                shard -> shard.require(ZERO)
+                        .reads()
+                        .read(new ReadRequest(reader, offset, -1, -1, -1, 1 << 20, true, true, -1)));
         result.slice().close();
         return result;
     }

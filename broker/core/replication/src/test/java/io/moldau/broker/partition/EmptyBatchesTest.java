@@ -56,7 +56,7 @@ class EmptyBatchesTest {
     }
 
     private ReadResult read(Reader reader, long offset, int maxBytes, boolean minOneBatch) {
-        var request = new ReadRequest(reader, offset, -1, -1, 0, maxBytes, minOneBatch);
+        var request = new ReadRequest(reader, offset, -1, -1, 0, maxBytes, minOneBatch, true, -1);
         return fixture.on(ZERO, shard -> shard.require(ZERO).reads().read(request));
     }
 

@@ -409,7 +409,7 @@ class LeaderStateTest {
     }
 
     private ReadResult as(Reader reader, int currentEpoch) {
-        ReadRequest request = new ReadRequest(reader, 0, currentEpoch, -1, 0, 1 << 20, true);
+        ReadRequest request = new ReadRequest(reader, 0, currentEpoch, -1, 0, 1 << 20, true, true, -1);
         ReadResult result =
                 fixture.on(ZERO, shard -> shard.require(ZERO).reads().read(request));
         result.slice().close();
@@ -496,18 +496,19 @@ class LeaderStateTest {
     }
 
     private ReadResult readWith(ReplicaChoice choice, long offset) {
-        Reader consumer = new Reader.Consumer("", true, false, (byte) 2, true, choice);
+        Reader consumer = new Reader.Consumer("", true, false, (byte) 2, true, choice, false);
         ReadResult result = fixture.on(
                 ZERO,
-                shard ->
-                        shard.require(ZERO).reads().read(new ReadRequest(consumer, offset, -1, -1, -1, 1 << 20, true)));
+                shard -> shard.require(ZERO)
+                        .reads()
+                        .read(new ReadRequest(consumer, offset, -1, -1, -1, 1 << 20, true, true, -1)));
         result.slice().close();
         return result;
     }
 
     private int preferred(String rack, long offset) {
         ReadRequest request =
-                new ReadRequest(new Reader.Consumer(rack, true, false), offset, -1, -1, -1, 1 << 20, true);
+                new ReadRequest(new Reader.Consumer(rack, true, false), offset, -1, -1, -1, 1 << 20, true, true, -1);
         ReadResult result =
                 fixture.on(ZERO, shard -> shard.require(ZERO).reads().read(request));
         result.slice().close();

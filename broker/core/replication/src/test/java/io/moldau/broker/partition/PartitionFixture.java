@@ -367,7 +367,9 @@ public final class PartitionFixture {
                                 lastEpoch,
                                 0,
                                 1 << 20,
-                                true)));
+                                true,
+                                true,
+                                -1)));
         result.slice().close();
         return result;
     }

@@ -67,7 +67,8 @@ class BrokerMetricsTest {
             new SplittableRandom(1),
             new ReplicationQuota(scheduler.clock(), CONFIG.throttle()),
             suspect -> {},
-            fetching);
+            fetching,
+            () -> true);
     private final PartitionFixture fixture =
             new PartitionFixture(scheduler, BROKER, 2, loop -> new LeaderFetchers(fetcherPorts, loop, 0));
     private final GroupCoordinatorKind groupKind = new GroupCoordinatorKind(

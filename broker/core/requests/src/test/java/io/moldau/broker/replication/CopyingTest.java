@@ -269,7 +269,7 @@ class CopyingTest {
                         shard -> shard.require(ZERO)
                                 .reads()
                                 .read(new ReadRequest(
-                                        new Reader.Consumer("", true, false), 0, 0, -1, -1, 1 << 20, true)));
+                                        new Reader.Consumer("", true, false), 0, 0, -1, -1, 1 << 20, true, true, -1)));
         follower.slice().close();
         assertThat(follower.highWatermark()).isOne();
         assertThat(follower.slice().sizeInBytes())

@@ -79,7 +79,8 @@ final class TestCluster {
                 new SplittableRandom(id),
                 followerQuota,
                 suspects::add,
-                new FetcherMetrics());
+                new FetcherMetrics(),
+                () -> true);
         PartitionFixture broker = new PartitionFixture(scheduler, id, 1, loop -> new LeaderFetchers(fetching, loop, 0));
         brokers.put(id, broker);
         Loop network = scheduler.loop("network-" + id);

@@ -115,8 +115,9 @@ final class ShareReader {
      * gains nothing: the records are old or many, or the read has something to report.
      */
     int bytesFrom(long offset, ShareSettings settings) {
-        ReadResult result =
-                partition.reads().read(new ReadRequest(readerOf(settings), offset, -1, -1, -1, MAX_BYTES, true, false));
+        ReadResult result = partition
+                .reads()
+                .read(new ReadRequest(readerOf(settings), offset, -1, -1, -1, MAX_BYTES, true, false, -1));
         try (LogSlice slice = result.slice()) {
             return slice.isEmpty() || slice.isRemote() || slice.sizeInBytes() >= MAX_BYTES / 2
                     ? Integer.MAX_VALUE
@@ -137,7 +138,7 @@ final class ShareReader {
             int maxBytes = (int) Math.max(0, Math.min(limits.maxBytes(), warm ? warmBytes : MAX_BYTES));
             ReadResult result = partition
                     .reads()
-                    .read(new ReadRequest(reader, from, -1, -1, -1, maxBytes, limits.minOneBatch(), warm));
+                    .read(new ReadRequest(reader, from, -1, -1, -1, maxBytes, limits.minOneBatch(), warm, -1));
             ColdRead cold = result.slice().coldRead();
             if (result.isUrgent()) {
                 return Acquired.failed(result.isError() ? result.error() : ErrorCode.NOT_LEADER_OR_FOLLOWER);

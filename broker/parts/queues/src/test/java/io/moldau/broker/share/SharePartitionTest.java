@@ -244,8 +244,8 @@ class SharePartitionTest {
         fixture.loop.call(log::flush);
         time.advance(1_000);
         fixture.loop.call(() -> log.tier().attach(() -> bucket));
-        var deleted =
-                fixture.on(() -> log.tier().deleteLocalBelow(4, log.config().segments()));
+        var deleted = fixture.on(() ->
+                log.tier().deleteLocalBelow(4, log.config().segments(), () -> CompletableFuture.completedFuture(true)));
         time.advance(1_000);
         assertThat(deleted).isCompletedWithValue(1);
 

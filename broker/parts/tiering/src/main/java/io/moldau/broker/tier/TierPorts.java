@@ -32,33 +32,4 @@ public record TierPorts(
         RandomGenerator random,
         Jobs jobs,
         Alarms alarms,
-        SoleWriter writer) {
-
-    /** For a bucket that no other cluster can reach. */
-    public TierPorts(
-            int brokerId,
-            String clusterId,
-            ObjectStore store,
-            Supplier<RemoteConfig> config,
-            BooleanSupplier inForce,
-            Supplier<MetadataImage> image,
-            Background background,
-            Clock clock,
-            RandomGenerator random,
-            Jobs jobs,
-            Alarms alarms) {
-        this(
-                brokerId,
-                clusterId,
-                store,
-                config,
-                inForce,
-                image,
-                background,
-                clock,
-                random,
-                jobs,
-                alarms,
-                SoleWriter.UNRIVALLED);
-    }
-}
+        SoleWriter writer) {}

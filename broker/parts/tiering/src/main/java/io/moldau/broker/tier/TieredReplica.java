@@ -41,13 +41,7 @@ public final class TieredReplica implements RemoteLog {
      * @param retryMs on the monotonic clock
      * @param isLoss whether the store answers, and lacks records
      */
-    public record Failure(String duty, String reason, int count, long sinceMs, long retryMs, boolean isLoss) {
-
-        /** One that is no loss. */
-        public Failure(String duty, String reason, int count, long sinceMs, long retryMs) {
-            this(duty, reason, count, sinceMs, retryMs, false);
-        }
-    }
+    public record Failure(String duty, String reason, int count, long sinceMs, long retryMs, boolean isLoss) {}
 
     private final Partition partition;
     private final RemotePartition objects;
@@ -146,7 +140,8 @@ public final class TieredReplica implements RemoteLog {
                         reason,
                         1,
                         ports.clock().wallMs(),
-                        ports.clock().monotonicMs());
+                        ports.clock().monotonicMs(),
+                        false);
     }
 
     @Override

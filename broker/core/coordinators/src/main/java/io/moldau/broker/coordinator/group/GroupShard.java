@@ -105,13 +105,11 @@ public final class GroupShard implements ActiveCoordinator {
         offsets.commit(request, version, null, reply);
     }
 
-    /** Commits offsets in a producer's transaction; they take effect when the transaction commits (KIP-98). */
-    public void commitOffsets(
-            OffsetCommitRequest request, TransactionalProducer producer, Consumer<OffsetCommitResponse> reply) {
-        commitOffsets(request, 0, producer, reply);
-    }
-
-    /** The same for a version of TxnOffsetCommit, which decides the errors that the producer knows. */
+    /**
+     * Commits offsets in a producer's transaction; they take effect when the transaction commits (KIP-98).
+     *
+     * @param version of TxnOffsetCommit, which decides the errors that the producer knows
+     */
     public void commitOffsets(
             OffsetCommitRequest request,
             int version,

@@ -30,7 +30,7 @@ class DeletedOffsetsTest {
                 .topics(List.of(GroupFixture.topic(TOPIC, 0, 7, ""), GroupFixture.topic("other", 0, 8, "")))
                 .build();
         fixture.loop.call(() ->
-                fixture.shard.commitOffsets(request, new TransactionalProducer(PRODUCER, (short) 0), reply -> {}));
+                fixture.shard.commitOffsets(request, 0, new TransactionalProducer(PRODUCER, (short) 0), reply -> {}));
         assertThat(fixture.state.isUnstable(GroupFixture.GROUP, TOPIC, 0)).isTrue();
     }
 

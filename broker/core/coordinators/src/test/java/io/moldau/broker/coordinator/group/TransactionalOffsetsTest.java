@@ -31,7 +31,7 @@ class TransactionalOffsetsTest {
                 .build();
         Reply<OffsetCommitResponse> reply = new Reply<>();
         fixture.loop.call(
-                () -> fixture.shard.commitOffsets(request, new TransactionalProducer(producerId, (short) 0), reply));
+                () -> fixture.shard.commitOffsets(request, 0, new TransactionalProducer(producerId, (short) 0), reply));
         return GroupFixture.onlyError(reply);
     }
 

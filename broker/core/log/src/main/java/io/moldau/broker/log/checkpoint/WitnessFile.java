@@ -23,11 +23,6 @@ public record WitnessFile(long count, List<String> settings, Map<String, Integer
 
     private static final String LEVEL = "level.";
 
-    /** With the fields of release 0.7.0. */
-    public WitnessFile(long count, List<String> settings) {
-        this(count, settings, Map.of(), List.of());
-    }
-
     /** The file of a log directory, or null if there is none. */
     public static @Nullable WitnessFile read(Disk disk) throws IOException, MalformedFileException {
         PropertiesFile file = PropertiesFile.read(disk, NAME);

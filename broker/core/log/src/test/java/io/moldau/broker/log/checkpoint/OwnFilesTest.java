@@ -37,7 +37,8 @@ class OwnFilesTest {
 
     @Test
     void theWitnessOnDisk() throws Exception {
-        var file = new WitnessFile(42, List.of("/config/brokers/<default>", "/config/topics/orders"));
+        var file =
+                new WitnessFile(42, List.of("/config/brokers/<default>", "/config/topics/orders"), Map.of(), List.of());
         file.write(disk);
 
         assertThat(WholeFile.readText(disk, WitnessFile.NAME)).isEqualTo("""

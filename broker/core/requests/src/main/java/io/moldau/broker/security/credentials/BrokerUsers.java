@@ -10,7 +10,6 @@ import io.moldau.protocol.security.ClientMechanism;
 import io.moldau.protocol.security.ScramCredential;
 import io.moldau.protocol.security.ScramCredentials;
 import io.moldau.protocol.security.ScramMechanism;
-import io.moldau.protocol.security.SecurityPort;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,11 +28,6 @@ public final class BrokerUsers implements ScramCredentials {
     private final Map<String, ScramCredential> users;
 
     /** Has no users unless brokers authenticate with SCRAM. Blocks. */
-    public BrokerUsers(BrokerConfig config, SecurityPort port) {
-        this(config, (String listener) -> port.interBrokerMechanism(config.settings(), listener));
-    }
-
-    /** The same for a broker whose login may be a plug-in. */
     public BrokerUsers(BrokerConfig config, Function<String, @Nullable ClientMechanism> loginOfListener) {
         Optional<ClientMechanism> mechanism = config.network()
                 .interBroker()

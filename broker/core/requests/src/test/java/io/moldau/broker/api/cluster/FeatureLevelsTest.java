@@ -183,8 +183,8 @@ class FeatureLevelsTest {
 
     private FeatureLevels atStart() {
         List<FeatureLevels> started = new ArrayList<>();
-        broker.loop.call(() ->
-                started.add(FeatureLevels.follow(broker.store, new MetadataCache(broker.loop), broker.currentConfig)));
+        broker.loop.call(() -> started.add(
+                FeatureLevels.follow(broker.store, new MetadataCache(broker.loop), broker.currentConfig, false)));
         broker.scheduler.runReady();
         assertThat(started.get(0).firstReading()).isCompleted();
         return started.get(0);

@@ -21,6 +21,7 @@ import io.moldau.protocol.wire.Uuid;
 import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class InventoriesTest {
@@ -42,7 +43,7 @@ class InventoriesTest {
     void anInventoryHasTheBrokerItsLogsAndTheirProducers() throws IOException {
         disk.createDirectory("");
         new MetaProperties(1001, "ours", null).write(disk);
-        new WitnessFile(9, List.of("/config/brokers/1001")).write(disk);
+        new WitnessFile(9, List.of("/config/brokers/1001"), Map.of(), List.of()).write(disk);
         disk.setTimeMs(77);
         log("orders-0", Batches.of(3, 0, 4_711, 0, 0));
         disk.put(SegmentFiles.path("orders-0", 3, SegmentFiles.SNAPSHOT), new byte[] {1, 2});

@@ -137,7 +137,15 @@ public final class LetterWriter implements DeadLetters {
             long offset = left.get(0).firstOffset();
             ReadResult result = source.reads()
                     .read(new ReadRequest(
-                            Reader.CONSUMER, offset, UNKNOWN, UNKNOWN, UNKNOWN, LetterBatch.BYTES, true, isLoaded));
+                            Reader.CONSUMER,
+                            offset,
+                            UNKNOWN,
+                            UNKNOWN,
+                            UNKNOWN,
+                            LetterBatch.BYTES,
+                            true,
+                            isLoaded,
+                            UNKNOWN));
             LogSlice slice = result.slice();
             ColdRead cold = slice.coldRead();
             if (result.hasRecords()) {

@@ -58,67 +58,11 @@ public record Manifest(
      */
     public record SetAside(long sinceMs, List<EpochStart> epochs, ManifestPage page) {}
 
-    /** With the fields of release 0.7.0. */
-    public Manifest(
-            int version,
-            String kind,
-            String clusterId,
-            long generation,
-            int leaderEpoch,
-            long startOffset,
-            long endOffset,
-            List<EpochStart> epochs,
-            List<ManifestPage> pages,
-            List<RemoteSegment> segments,
-            List<SetAside> setAside,
-            boolean releasing) {
-        this(
-                version,
-                kind,
-                clusterId,
-                generation,
-                leaderEpoch,
-                startOffset,
-                endOffset,
-                epochs,
-                pages,
-                segments,
-                setAside,
-                releasing,
-                0,
-                0);
-    }
-
-    /** With nothing set aside. */
-    public Manifest(
-            int version,
-            String kind,
-            String clusterId,
-            long generation,
-            int leaderEpoch,
-            long startOffset,
-            long endOffset,
-            List<EpochStart> epochs,
-            List<ManifestPage> pages,
-            List<RemoteSegment> segments) {
-        this(
-                version,
-                kind,
-                clusterId,
-                generation,
-                leaderEpoch,
-                startOffset,
-                endOffset,
-                epochs,
-                pages,
-                segments,
-                List.of(),
-                false);
-    }
-
     /** Stands for a manifest that the bucket does not have yet: its generation is 0. */
     public static Manifest empty(String clusterId, long offset) {
-        return new Manifest(VERSION, WHOLE, clusterId, 0, -1, offset, offset, List.of(), List.of(), List.of());
+        return new Manifest(
+                VERSION, WHOLE, clusterId, 0, -1, offset, offset, List.of(), List.of(), List.of(), List.of(), false, 0,
+                0);
     }
 
     /** The same content in the next generation. */

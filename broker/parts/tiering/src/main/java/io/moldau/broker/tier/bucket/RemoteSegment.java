@@ -34,19 +34,6 @@ public record RemoteSegment(
     private static final List<String> SMALL =
             List.of(SegmentFiles.OFFSET_INDEX, SegmentFiles.TIME_INDEX, SegmentFiles.SNAPSHOT, SegmentFiles.TXN_INDEX);
 
-    /** With the fields of release 0.7.0. */
-    public RemoteSegment(
-            String name,
-            long baseOffset,
-            long endOffset,
-            int sizeInBytes,
-            long maxTimestampMs,
-            long lastAppendMs,
-            long crc32c,
-            int aborted) {
-        this(name, baseOffset, endOffset, sizeInBytes, maxTimestampMs, lastAppendMs, crc32c, aborted, List.of());
-    }
-
     public OffsetRange offsets() {
         return new OffsetRange(baseOffset, endOffset);
     }

@@ -175,7 +175,8 @@ final class SegmentScan {
                 maxTimestamp,
                 lastAppendMs,
                 crc.getValue(),
-                aborted);
+                aborted,
+                List.of());
     }
 
     /** The leader epochs of the batches. */

@@ -9,11 +9,6 @@ import java.util.function.Function;
 /** Creates the duties of this package for the replicas of one broker. Any thread. */
 public record UploadDuties(
         UploadTurns turns, UploadMeter meter, Function<TieredReplica, CompletableFuture<Boolean>> describeTopic) {
-    /** For a bucket that describes no topics. */
-    public UploadDuties(UploadTurns turns, UploadMeter meter) {
-        this(turns, meter, replica -> CompletableFuture.completedFuture(true));
-    }
-
     /** The duties of one replica, in their order. On its loop. */
     public List<Duty> of(TieredReplica replica) {
         var proof = new CopyProof(replica);

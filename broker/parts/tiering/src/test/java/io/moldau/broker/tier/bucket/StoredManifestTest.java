@@ -34,8 +34,8 @@ class StoredManifestTest {
             "sizeInBytes":700,"maxTimestampMs":1000,"lastAppendMs":1001,"crc32c":17,"aborted":0,\
             "checksums":[0,2685849682,3007718310]}],"setAside":[],"releasing":false,"era":2,"checksum":"7d479415"}""";
 
-    private final List<RemoteSegment> older =
-            List.of(new RemoteSegment("00000000000000000000-g2-0000000000000001", 0, 20, 700, 1000, 1001, 17, 0));
+    private final List<RemoteSegment> older = List.of(
+            new RemoteSegment("00000000000000000000-g2-0000000000000001", 0, 20, 700, 1000, 1001, 17, 0, List.of()));
 
     private static void assertStoredAs(Record value, String json) {
         assertThat(BucketJson.read("key", json.getBytes(StandardCharsets.UTF_8), value.getClass(), 1))
@@ -92,12 +92,22 @@ class StoredManifestTest {
                         List.of(new EpochStart(1, 5), new EpochStart(3, 20)),
                         List.of(ManifestPage.of("page-g7-0123456789abcdef.json", older)),
                         List.of(new RemoteSegment(
-                                "00000000000000000020-g9-00000000000000ff", 20, 30, 300, -1, 2001, 4_000_000_000L, 2)),
+                                "00000000000000000020-g9-00000000000000ff",
+                                20,
+                                30,
+                                300,
+                                -1,
+                                2001,
+                                4_000_000_000L,
+                                2,
+                                List.of())),
                         List.of(new Manifest.SetAside(
                                 1500,
                                 List.of(new EpochStart(2, 20)),
                                 new ManifestPage("page-g8-fedcba9876543210.json", 20, 25, 1, 90, 1200))),
-                        true),
+                        true,
+                        0,
+                        0),
                 MANIFEST);
     }
 

@@ -14,6 +14,7 @@ import io.moldau.broker.log.Messages;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.partition.PartitionFixture;
 import io.moldau.broker.partition.RoleObserver;
+import io.moldau.broker.tier.SoleWriter;
 import io.moldau.broker.tier.TierPorts;
 import io.moldau.broker.tier.TierShard;
 import io.moldau.broker.tier.bucket.Bucket;
@@ -45,6 +46,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullUnmarked;
@@ -88,10 +90,13 @@ final class ReadingBroker {
                 timeline.clock(),
                 new SplittableRandom(1),
                 new Jobs(1, partitions.controllerLoop, timeline.clock()),
-                new Alarms());
+                new Alarms(),
+                SoleWriter.UNRIVALLED);
         readers = new RemoteReaders(ports, timeline.background(), ReadMeter.NONE, 2);
         var duties = new UploadDuties(
-                new UploadTurns(partitions.controllerLoop, ports.clock(), ports.config()), UploadMeter.NONE);
+                new UploadTurns(partitions.controllerLoop, ports.clock(), ports.config()),
+                UploadMeter.NONE,
+                replica -> CompletableFuture.completedFuture(true));
         Map<Loop, TierShard> shards = new HashMap<>();
         for (Loop loop : List.of(partitions.loopOf(id(0)), partitions.loopOf(id(1)))) {
             var readerOf = readers.on(loop);

@@ -97,7 +97,10 @@ final class TieredBroker {
                 new Jobs(id, loop, timeline.clock()),
                 new Alarms(),
                 new Writer());
-        var duties = new UploadDuties(new UploadTurns(loop, ports.clock(), ports.config()), UploadMeter.NONE);
+        var duties = new UploadDuties(
+                new UploadTurns(loop, ports.clock(), ports.config()),
+                UploadMeter.NONE,
+                replica -> CompletableFuture.completedFuture(true));
         shard = new TierShard(ports, loop, duties::of);
         partitions.observer = shard;
         topicKeys.putAll(Map.of(TopicTiering.ENABLE, "true", "retention.ms", "-1"));

@@ -41,7 +41,7 @@ class TierAlarmsTest {
 
     @Test
     void aLastingFailureSaysHowLongTheDiskLasts() {
-        TierStatus failing = leader(State.TIERED, 0, 1, new Failure("uploading", "refused", 1, 0, 0));
+        TierStatus failing = leader(State.TIERED, 0, 1, new Failure("uploading", "refused", 1, 0, 0, false));
         msUntilFull = 5 * 3_600_000;
         watch(0, minute -> failing);
         assertThat(alarms.raised()).isEmpty();

@@ -95,7 +95,8 @@ class PitfallsTest extends ConsumerFixture {
 
     private ErrorCode inTransaction(OffsetCommitRequest request) {
         Reply<OffsetCommitResponse> reply = new Reply<>();
-        fixture.loop.call(() -> fixture.shard.commitOffsets(request, new TransactionalProducer(1, (short) 0), reply));
+        fixture.loop.call(
+                () -> fixture.shard.commitOffsets(request, 0, new TransactionalProducer(1, (short) 0), reply));
         return GroupFixture.onlyError(reply);
     }
 
