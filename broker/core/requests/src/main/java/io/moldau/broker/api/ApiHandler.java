@@ -62,11 +62,10 @@ public interface ApiHandler<Q extends ApiMessage> {
         return false;
     }
 
-    /**
-     * Asks the questions that {@link #handle} will ask, so that a plug-in has answered them by then. Runs only with a
-     * plug-in, several times, and changes nothing. For what it learns later, a handler uses {@link Access#decide}.
-     */
-    default void ask(Access access, Request request, Q message) {}
+    /** See {@link PermittingHandler}. Other handlers need only what the row of their API in {@code ApiPermissions} checks. */
+    default Object permit(Access access, Request request, Q message) {
+        return message;
+    }
 
     /**
      * Answers one request, now or later, by completing {@code request} exactly once.

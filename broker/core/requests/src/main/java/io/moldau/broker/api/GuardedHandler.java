@@ -53,14 +53,14 @@ public abstract class GuardedHandler<Q extends ApiMessage> implements ApiHandler
     }
 
     @Override
-    public final void ask(Access access, Request request, Q message) {
-        guarded.ask(access, request, message);
+    public final Object permit(Access access, Request request, Q message) {
+        return guarded.permit(access, request, message);
     }
 
     /** Resumes a parked request: the wrapped handler answers, or refuses. Any thread. */
     protected final void resume(Request request, Q message) {
         request.loop()
                 .run(() -> request.whenDecided(
-                        access -> ask(access, request, message), () -> guarded.handle(request, message)));
+                        access -> permit(access, request, message), () -> guarded.handle(request, message)));
     }
 }

@@ -179,7 +179,7 @@ public final class RequestDispatcher implements RequestHandler {
         if (plugin == null) {
             begin(request, handler, message);
         } else {
-            request.whenDecided(access -> ask(access, request, handler, message), () -> {
+            request.whenDecided(access -> permit(access, request, handler, message), () -> {
                 // The client of a lost connection has gone on: a late commit would replace a newer one, or end the
                 // next transaction. Only a producer may close without waiting for its answer.
                 if (request.isAwaited() || handler.api() == ApiKey.PRODUCE) {
@@ -191,9 +191,10 @@ public final class RequestDispatcher implements RequestHandler {
         }
     }
 
-    private static <Q extends ApiMessage> void ask(Access access, Request request, ApiHandler<Q> handler, Q message) {
+    private static <Q extends ApiMessage> void permit(
+            Access access, Request request, ApiHandler<Q> handler, Q message) {
         if (ApiPermissions.of(handler.api()).allows(message, access)) {
-            handler.ask(access, request, message);
+            handler.permit(access, request, message);
         }
     }
 

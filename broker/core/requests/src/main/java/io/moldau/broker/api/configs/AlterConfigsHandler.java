@@ -1,6 +1,6 @@
 package io.moldau.broker.api.configs;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.protocol.api.ApiException;
@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Replaces all settings of a topic or broker at once, for clients that cannot change single settings. */
-public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequest> {
+public final class AlterConfigsHandler
+        implements PermittingHandler<AlterConfigsRequest, Map<ConfigResource, ApiException>> {
 
     private final ConfigChanges changes;
     private final ConfigPolicy policy;
@@ -38,13 +39,13 @@ public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequest
     }
 
     @Override
-    public void ask(Access access, Request request, AlterConfigsRequest message) {
-        message.resources().forEach(each -> ConfigChanges.denial(access, resource(each)));
+    public Map<ConfigResource, ApiException> permit(Access access, Request request, AlterConfigsRequest message) {
+        return ConfigChanges.denials(access, message.resources(), AlterConfigsHandler::resource);
     }
 
     @Override
-    public void handle(Request request, AlterConfigsRequest message) {
-        answer(request.identity().principal(), request.access(), request::requireAwaited, message, request::respond);
+    public void handle(Request request, AlterConfigsRequest message, Map<ConfigResource, ApiException> denials) {
+        answer(request.identity().principal(), denials, request::requireAwaited, message, request::respond);
     }
 
     /**
@@ -54,13 +55,13 @@ public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequest
      */
     void answer(
             Principal client,
-            Access access,
+            Map<ConfigResource, ApiException> denials,
             Runnable requireAwaited,
             AlterConfigsRequest message,
             Consumer<AlterConfigsResponse> respond) {
         ConfigPolicy.Guarded guarded = policy.guard(client.toString(), changes);
         changes.forEachAllowed(
-                access,
+                denials,
                 message.resources(),
                 AlterConfigsHandler::resource,
                 (requested, done) -> guarded.change(

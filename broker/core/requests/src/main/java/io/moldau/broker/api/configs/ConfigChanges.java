@@ -21,6 +21,7 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.runtime.Gather;
 import io.moldau.protocol.runtime.Loop;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -124,7 +125,7 @@ public final class ConfigChanges {
      * @param respond receives the results in the order of the request, on the store's loop
      */
     <T, R> void forEachAllowed(
-            Access access,
+            Map<ConfigResource, ApiException> denials,
             List<T> requested,
             Function<T, ConfigResource> resourceOf,
             BiConsumer<T, Consumer<Optional<ApiException>>> change,
@@ -138,7 +139,7 @@ public final class ConfigChanges {
                 (each, done) -> {
                     ConfigResource resource = resourceOf.apply(each);
                     Consumer<Optional<ApiException>> answer = refusal -> done.accept(result.apply(each, refusal));
-                    Optional<ApiException> denial = denial(access, resource);
+                    Optional<ApiException> denial = Optional.ofNullable(denials.get(resource));
                     if (denial.isPresent()) {
                         answer.accept(denial);
                     } else if (duplicates.contains(resource)) {
@@ -365,12 +366,19 @@ public final class ConfigChanges {
                 });
     }
 
-    /** The error for a client that may not change the settings of a resource. */
-    static Optional<ApiException> denial(Access access, ConfigResource resource) {
-        return resource.denial(
-                access,
-                Permission.ALTER_TOPIC_CONFIGS,
-                Permission.ALTER_GROUP_CONFIGS,
-                Permission.ALTER_CLUSTER_CONFIGS);
+    /** The errors for the resources whose settings a client may not change. */
+    static <T> Map<ConfigResource, ApiException> denials(
+            Access access, List<T> requested, Function<T, ConfigResource> resourceOf) {
+        Map<ConfigResource, ApiException> denials = new HashMap<>();
+        for (T each : requested) {
+            ConfigResource resource = resourceOf.apply(each);
+            resource.denial(
+                            access,
+                            Permission.ALTER_TOPIC_CONFIGS,
+                            Permission.ALTER_GROUP_CONFIGS,
+                            Permission.ALTER_CLUSTER_CONFIGS)
+                    .ifPresent(error -> denials.put(resource, error));
+        }
+        return denials;
     }
 }

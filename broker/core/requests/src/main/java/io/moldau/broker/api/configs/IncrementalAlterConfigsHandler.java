@@ -1,6 +1,6 @@
 package io.moldau.broker.api.configs;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.protocol.api.ApiException;
@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Changes single settings of any config resource, or levels of this broker's loggers, and leaves the others alone. */
-public final class IncrementalAlterConfigsHandler implements ApiHandler<IncrementalAlterConfigsRequest> {
+public final class IncrementalAlterConfigsHandler
+        implements PermittingHandler<IncrementalAlterConfigsRequest, Map<ConfigResource, ApiException>> {
 
     private final ConfigChanges changes;
     private final ConfigPolicy policy;
@@ -40,13 +41,15 @@ public final class IncrementalAlterConfigsHandler implements ApiHandler<Incremen
     }
 
     @Override
-    public void ask(Access access, Request request, IncrementalAlterConfigsRequest message) {
-        message.resources().forEach(each -> ConfigChanges.denial(access, resource(each)));
+    public Map<ConfigResource, ApiException> permit(
+            Access access, Request request, IncrementalAlterConfigsRequest message) {
+        return ConfigChanges.denials(access, message.resources(), IncrementalAlterConfigsHandler::resource);
     }
 
     @Override
-    public void handle(Request request, IncrementalAlterConfigsRequest message) {
-        answer(request.identity().principal(), request.access(), request::requireAwaited, message, request::respond);
+    public void handle(
+            Request request, IncrementalAlterConfigsRequest message, Map<ConfigResource, ApiException> denials) {
+        answer(request.identity().principal(), denials, request::requireAwaited, message, request::respond);
     }
 
     /**
@@ -56,13 +59,13 @@ public final class IncrementalAlterConfigsHandler implements ApiHandler<Incremen
      */
     void answer(
             Principal client,
-            Access access,
+            Map<ConfigResource, ApiException> denials,
             Runnable requireAwaited,
             IncrementalAlterConfigsRequest message,
             Consumer<IncrementalAlterConfigsResponse> respond) {
         ConfigPolicy.Guarded guarded = policy.guard(client.toString(), changes);
         changes.forEachAllowed(
-                access,
+                denials,
                 message.resources(),
                 IncrementalAlterConfigsHandler::resource,
                 (requested, done) -> {

@@ -1,8 +1,8 @@
 package io.moldau.broker.api.fetch;
 
-import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.BrokerRequests;
 import io.moldau.broker.api.LeaderHints;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.api.fetch.DownConversion.Converted;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;
@@ -39,7 +39,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Handles Fetch. Stateless: the sessions of clients live in {@link FetchSessionCacheShard}. */
-public final class FetchHandler implements ApiHandler<FetchRequest> {
+public final class FetchHandler implements PermittingHandler<FetchRequest, Boolean> {
 
     private static final int FORMAT_1_SINCE = 2;
     private static final int FORMAT_2_SINCE = 4;
@@ -109,17 +109,12 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
         return ApiKey.FETCH;
     }
 
+    /** Whether the client may fetch as a broker: a follower, or one that compares the log of a removed replica. */
     @Override
-    public void ask(Access access, Request request, FetchRequest body) {
+    public Boolean permit(Access access, Request request, FetchRequest body) {
         if (BrokerRequests.replicaId(body) > CONSUMER) {
-            access.allows(Permission.CLUSTER_ACTION);
-        } else {
-            isComparingBroker(access, request, body);
+            return access.allows(Permission.CLUSTER_ACTION);
         }
-    }
-
-    /** A broker that compares the log of a removed replica needs no other permission than a follower. */
-    private boolean isComparingBroker(Access access, Request request, FetchRequest body) {
         return body.fromRemovedReplica()
                 && body.sessionEpoch() == FetchSessionEpoch.FINAL
                 && network.isBetweenBrokers(request.listener())
@@ -127,13 +122,13 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
     }
 
     @Override
-    public void handle(Request request, FetchRequest body) {
+    public void handle(Request request, FetchRequest body, Boolean isBroker) {
         ErrorCode refusal = refusal(request, body);
         if (refusal != ErrorCode.NONE) {
             request.respond(FetchResponses.refused(body, request.header().apiVersion(), refusal));
             return;
         }
-        if (BrokerRequests.replicaId(body) > CONSUMER && !request.access().allows(Permission.CLUSTER_ACTION)) {
+        if (BrokerRequests.replicaId(body) > CONSUMER && !isBroker) {
             // Refuse before opening a session: follower sessions evict consumer sessions (CVE-2018-1288).
             request.respond(FetchResponses.failedPartitions(body, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
             return;
@@ -148,8 +143,8 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
                 request.access()
                         .decide(
                                 request.on(owner.loop()),
-                                access -> askForTopics(access, owner, request, body),
-                                names -> serve(owner, request, body, quotaBytes, names));
+                                access -> askForTopics(access, owner, request, body, isBroker),
+                                names -> serve(owner, request, body, isBroker, quotaBytes, names));
             }
         });
     }
@@ -243,11 +238,9 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
 
     /** Lets a plug-in decide before the session changes, and returns the names of the topics by which it has decided. */
     private Map<Uuid, String> askForTopics(
-            Access access, FetchSessionCache.Owner owner, Request request, FetchRequest body) {
+            Access access, FetchSessionCache.Owner owner, Request request, FetchRequest body, boolean isBroker) {
         Map<Uuid, String> names = cluster.get().topicNames();
-        if (access.isAsking()
-                && BrokerRequests.replicaId(body) <= CONSUMER
-                && !isComparingBroker(access, request, body)) {
+        if (access.isAsking() && !isBroker) {
             for (FetchTarget.Key key : FetchPlan.toAuthorize(
                     owner.sessions(),
                     request.header().apiVersion(),
@@ -267,6 +260,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
             FetchSessionCache.Owner owner,
             Request request,
             FetchRequest body,
+            boolean isBroker,
             int quotaBytes,
             Map<Uuid, String> topicNames) {
         int version = request.header().apiVersion();
@@ -298,10 +292,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
                         respond(request, body, session, plan.onlyChanged(), results, Map.of());
                     }
                 });
-        operation.start(
-                partitions,
-                topicNames::get,
-                isComparingBroker(request.access(), request, body) ? Access.UNRESTRICTED : request.access());
+        operation.start(partitions, topicNames::get, isBroker ? Access.UNRESTRICTED : request.access());
         request.loop().run(() -> {
             request.parked();
             request.onAbandoned(() -> owner.loop().run(() -> {

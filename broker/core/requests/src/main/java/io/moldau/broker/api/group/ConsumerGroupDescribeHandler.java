@@ -1,6 +1,6 @@
 package io.moldau.broker.api.group;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.coordinator.group.consumer.ConsumerGroups;
 import io.moldau.broker.coordinator.group.consumer.ConsumerPorts;
 import io.moldau.broker.network.Request;
@@ -17,6 +17,7 @@ import io.moldau.protocol.message.ConsumerGroupDescribeResponse.TopicPartitions;
 import io.moldau.protocol.runtime.Gather;
 import io.moldau.protocol.security.acl.ResourceType;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -24,7 +25,8 @@ import java.util.stream.Stream;
  * Describes groups of the consumer protocol (KIP-848). For a classic group, and while the feature is off, admin clients
  * get an error after which they ask again with DescribeGroups.
  */
-public final class ConsumerGroupDescribeHandler implements ApiHandler<ConsumerGroupDescribeRequest> {
+public final class ConsumerGroupDescribeHandler
+        implements PermittingHandler<ConsumerGroupDescribeRequest, Set<String>> {
     private final GroupCalls calls;
     private final ConsumerPorts consumers;
 
@@ -44,20 +46,19 @@ public final class ConsumerGroupDescribeHandler implements ApiHandler<ConsumerGr
     }
 
     @Override
-    public void ask(Access access, Request request, ConsumerGroupDescribeRequest message) {
+    public Set<String> permit(Access access, Request request, ConsumerGroupDescribeRequest message) {
         consumers.requireOn();
-        access.ask(Permission.DESCRIBE_GROUP, message.groupIds(), group -> group);
+        return access.denied(Permission.DESCRIBE_GROUP, message.groupIds(), group -> group);
     }
 
     @Override
-    public void handle(Request request, ConsumerGroupDescribeRequest message) {
-        consumers.requireOn();
-        Access access = request.access();
+    public void handle(Request request, ConsumerGroupDescribeRequest message, Set<String> denied) {
+
         Gather.<String, DescribedGroup>each(
                 request.loop(),
                 // A group named twice is described once: its description may be a thousand times as long as its name.
                 message.groupIds().stream().distinct().toList(),
-                (group, answer) -> describe(access, group, answer),
+                (group, answer) -> describe(denied, group, answer),
                 groups -> request.respondWith(decided -> ConsumerGroupDescribeResponse.builder()
                         .groups(groups.stream()
                                 .map(group -> visible(decided, group, message.includeAuthorizedOperations()))
@@ -65,8 +66,8 @@ public final class ConsumerGroupDescribeHandler implements ApiHandler<ConsumerGr
                         .build()));
     }
 
-    private void describe(Access access, String groupId, Consumer<DescribedGroup> answer) {
-        if (!access.allows(Permission.DESCRIBE_GROUP, groupId)) {
+    private void describe(Set<String> denied, String groupId, Consumer<DescribedGroup> answer) {
+        if (denied.contains(groupId)) {
             answer.accept(ConsumerGroups.refusal(groupId, ErrorCode.GROUP_AUTHORIZATION_FAILED, null));
             return;
         }
@@ -80,12 +81,13 @@ public final class ConsumerGroupDescribeHandler implements ApiHandler<ConsumerGr
         if (group.errorCode() != ErrorCode.NONE.code()) {
             return group;
         }
-        List<TopicPartitions> topics = group.members().stream()
+        List<String> topics = group.members().stream()
                 .flatMap(member -> Stream.of(member.assignment(), member.targetAssignment()))
                 .flatMap(assignment -> assignment.topicPartitions().stream())
+                .map(TopicPartitions::topicName)
+                .distinct()
                 .toList();
-        if (!access.denied(Permission.DESCRIBE_TOPIC, topics, TopicPartitions::topicName)
-                .isEmpty()) {
+        if (!access.denied(Permission.DESCRIBE_TOPIC, topics, topic -> topic).isEmpty()) {
             return ConsumerGroups.refusal(
                     group.groupId(),
                     ErrorCode.TOPIC_AUTHORIZATION_FAILED,

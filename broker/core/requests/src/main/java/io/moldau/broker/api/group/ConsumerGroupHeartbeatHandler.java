@@ -1,6 +1,6 @@
 package io.moldau.broker.api.group;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.coordinator.group.common.GroupCaller;
 import io.moldau.broker.coordinator.group.consumer.ConsumerPorts;
 import io.moldau.broker.coordinator.group.consumer.HeartbeatCall;
@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * Passes the heartbeats of members with {@code group.protocol=consumer} to their coordinator (KIP-848). While the
  * feature is off, every client gets the error of Kafka 3.9 on ZooKeeper.
  */
-public final class ConsumerGroupHeartbeatHandler implements ApiHandler<ConsumerGroupHeartbeatRequest> {
+public final class ConsumerGroupHeartbeatHandler implements PermittingHandler<ConsumerGroupHeartbeatRequest, String> {
     private final GroupCalls calls;
     private final ConsumerPorts consumers;
 
@@ -42,7 +42,7 @@ public final class ConsumerGroupHeartbeatHandler implements ApiHandler<ConsumerG
     }
 
     @Override
-    public void ask(Access access, Request request, ConsumerGroupHeartbeatRequest message) {
+    public String permit(Access access, Request request, ConsumerGroupHeartbeatRequest message) {
         consumers.requireOn();
         access.require(Permission.READ_GROUP, message.groupId());
         List<String> topics = message.subscribedTopicNames();
@@ -51,17 +51,18 @@ public final class ConsumerGroupHeartbeatHandler implements ApiHandler<ConsumerG
                         .isEmpty()) {
             throw new ApiException(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
         }
+        return message.groupId();
     }
 
     @Override
-    public void handle(Request request, ConsumerGroupHeartbeatRequest message) {
+    public void handle(Request request, ConsumerGroupHeartbeatRequest message, String group) {
         Access access = request.access();
-        ask(access, request, message);
+
         HeartbeatCall call =
                 new HeartbeatCall(message, new Client(GroupCalls.caller(request), access, request.connectionEnded()));
-        call.check(consumers.settings().apply(message.groupId()));
+        call.check(consumers.settings().apply(group));
         calls.call(
-                message.groupId(),
+                group,
                 shard -> shard.consumer().heartbeat(call, request::respond),
                 error -> request.respond(HeartbeatCall.refusal(error, null)));
     }

@@ -1,6 +1,6 @@
 package io.moldau.broker.api.group;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
@@ -11,10 +11,11 @@ import io.moldau.protocol.message.DeleteGroupsResponse;
 import io.moldau.protocol.message.DeleteGroupsResponse.DeletableGroupResult;
 import io.moldau.protocol.runtime.Gather;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Deletes groups that have no members, with their committed offsets (KIP-229). */
-public final class DeleteGroupsHandler implements ApiHandler<DeleteGroupsRequest> {
+public final class DeleteGroupsHandler implements PermittingHandler<DeleteGroupsRequest, Set<String>> {
 
     private final GroupCalls calls;
 
@@ -28,24 +29,24 @@ public final class DeleteGroupsHandler implements ApiHandler<DeleteGroupsRequest
     }
 
     @Override
-    public void ask(Access access, Request request, DeleteGroupsRequest message) {
-        access.ask(Permission.DELETE_GROUP, message.groupsNames(), group -> group);
+    public Set<String> permit(Access access, Request request, DeleteGroupsRequest message) {
+        return access.denied(Permission.DELETE_GROUP, message.groupsNames(), group -> group);
     }
 
     @Override
-    public void handle(Request request, DeleteGroupsRequest message) {
+    public void handle(Request request, DeleteGroupsRequest message, Set<String> denied) {
         List<String> groups = message.groupsNames().stream().distinct().toList();
         Gather.<String, DeletableGroupResult>each(
                 request.loop(),
                 groups,
-                (group, answer) -> delete(request.access(), group, answer),
+                (group, answer) -> delete(denied, group, answer),
                 results -> request.respond(
                         DeleteGroupsResponse.builder().results(results).build()));
     }
 
-    private void delete(Access access, String groupId, Consumer<DeletableGroupResult> answer) {
+    private void delete(Set<String> denied, String groupId, Consumer<DeletableGroupResult> answer) {
         Consumer<ErrorCode> done = error -> answer.accept(
                 new DeletableGroupResult(groupId, error.code(), error == ErrorCode.NONE ? null : error.message()));
-        calls.callIfAllowed(access, Permission.DELETE_GROUP, groupId, shard -> shard.deleteGroup(groupId, done), done);
+        calls.callIfAllowed(denied, groupId, shard -> shard.deleteGroup(groupId, done), done);
     }
 }

@@ -1,6 +1,6 @@
 package io.moldau.broker.api.group;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.coordinator.group.common.Group;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
@@ -13,11 +13,12 @@ import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
 import io.moldau.protocol.runtime.Gather;
 import io.moldau.protocol.security.acl.ResourceType;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
 /** Describes groups with their members. */
-public final class DescribeGroupsHandler implements ApiHandler<DescribeGroupsRequest> {
+public final class DescribeGroupsHandler implements PermittingHandler<DescribeGroupsRequest, Set<String>> {
 
     private final GroupCalls calls;
 
@@ -31,30 +32,28 @@ public final class DescribeGroupsHandler implements ApiHandler<DescribeGroupsReq
     }
 
     @Override
-    public void ask(Access access, Request request, DescribeGroupsRequest message) {
-        access.ask(Permission.DESCRIBE_GROUP, message.groups(), group -> group);
+    public Set<String> permit(Access access, Request request, DescribeGroupsRequest message) {
+        return access.denied(Permission.DESCRIBE_GROUP, message.groups(), group -> group);
     }
 
     @Override
-    public void handle(Request request, DescribeGroupsRequest message) {
-        Access access = request.access();
+    public void handle(Request request, DescribeGroupsRequest message, Set<String> denied) {
 
         Gather.<String, DescribedGroup>each(
                 request.loop(),
                 // A group named twice is described once: its description may be a thousand times as long as its name.
                 message.groups().stream().distinct().toList(),
                 (group, answer) -> describe(
-                        access,
+                        denied,
                         group,
                         found -> answer.accept(inVersion(found, request.header().apiVersion()))),
                 groups -> request.respondWith(
                         decided -> response(decided, groups, message.includeAuthorizedOperations())));
     }
 
-    private void describe(Access access, String groupId, Consumer<DescribedGroup> answer) {
+    private void describe(Set<String> denied, String groupId, Consumer<DescribedGroup> answer) {
         calls.callIfAllowed(
-                access,
-                Permission.DESCRIBE_GROUP,
+                denied,
                 groupId,
                 shard -> shard.describe(groupId, answer),
                 error -> answer.accept(DescribedGroup.builder()

@@ -7,9 +7,8 @@ import io.moldau.broker.coordinator.group.common.GroupCaller;
 import io.moldau.broker.coordinator.group.common.GroupIds;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.Partitions;
-import io.moldau.broker.security.acl.Access;
-import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ErrorCode;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Passes requests about a group to its coordinator, on the coordinator's loop. Immutable; any thread. */
@@ -26,14 +25,10 @@ public final class GroupCalls {
         calls.call(groupId, work, refused);
     }
 
-    /** Like {@link #call}, for one of the groups of a request, on which its client needs a permission. */
+    /** Like {@link #call}, for one of the groups of a request, unless it is among those that the client is denied. */
     public void callIfAllowed(
-            Access access,
-            Permission permission,
-            String groupId,
-            Consumer<GroupShard> work,
-            Consumer<ErrorCode> refused) {
-        if (access.allows(permission, groupId)) {
+            Set<String> denied, String groupId, Consumer<GroupShard> work, Consumer<ErrorCode> refused) {
+        if (!denied.contains(groupId)) {
             call(groupId, work, refused);
         } else {
             refused.accept(ErrorCode.GROUP_AUTHORIZATION_FAILED);

@@ -1,6 +1,6 @@
 package io.moldau.broker.api.group;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.coordinator.group.GroupShard;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;
@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Commits a group's offsets. Each partition that does not exist gets its own error here. */
-public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest> {
+public final class OffsetCommitHandler implements PermittingHandler<OffsetCommitRequest, OffsetCommitHandler.Topics> {
 
     /** It stores offsets in the metadata store. */
     private static final int ZOOKEEPER_VERSION = 0;
@@ -47,29 +47,54 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
         return ApiKey.OFFSET_COMMIT;
     }
 
+    /**
+     * The topics of a request, with their names: the coordinator knows no ids.
+     *
+     * @param named an unknown id has an empty name
+     * @param resolved without the unknown ids
+     */
+    record Topics(
+            boolean byId,
+            List<OffsetCommitRequestTopic> named,
+            List<OffsetCommitRequestTopic> resolved,
+            Set<String> denied) {}
+
     @Override
-    public void ask(Access access, Request request, OffsetCommitRequest message) {
-        ask(access, message, request.header().apiVersion() >= OffsetCommitRequestTopic.TOPIC_ID_SINCE);
+    public Topics permit(Access access, Request request, OffsetCommitRequest message) {
+        return permit(access, message, request.header().apiVersion() >= OffsetCommitRequestTopic.TOPIC_ID_SINCE);
+    }
+
+    Topics permit(Access access, OffsetCommitRequest message, boolean byId) {
+        MetadataImage known = image.get();
+        List<OffsetCommitRequestTopic> named = !byId
+                ? message.topics()
+                : message.topics().stream()
+                        .map(topic -> new OffsetCommitRequestTopic(
+                                known.nameOf(topic.topicId()), topic.topicId(), topic.partitions()))
+                        .toList();
+        List<OffsetCommitRequestTopic> resolved = !byId
+                ? named
+                : named.stream().filter(topic -> !topic.name().isEmpty()).toList();
+        return new Topics(
+                byId, named, resolved, access.denied(Permission.READ_TOPIC, resolved, OffsetCommitRequestTopic::name));
     }
 
     @Override
-    public void handle(Request request, OffsetCommitRequest message) {
+    public void handle(Request request, OffsetCommitRequest message, Topics topics) {
         if (request.header().apiVersion() == ZOOKEEPER_VERSION) {
-            commitToStore(request, message);
+            commitToStore(request, message, topics.denied());
         } else {
             commit(
-                    request.access(),
+                    topics,
                     message,
-                    request.header().apiVersion() >= OffsetCommitRequestTopic.TOPIC_ID_SINCE,
                     (shard, offsets, answer) ->
                             shard.commitOffsets(offsets, request.header().apiVersion(), answer),
                     request::respond);
         }
     }
 
-    private void commitToStore(Request request, OffsetCommitRequest message) {
-        Set<String> denied =
-                request.access().denied(Permission.READ_TOPIC, message.topics(), OffsetCommitRequestTopic::name);
+    private void commitToStore(Request request, OffsetCommitRequest message, Set<String> denied) {
+
         OffsetCommitRequest rest = withTopics(message, existing(image.get(), message.topics(), denied));
         Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
         for (OffsetCommitRequestTopic topic : rest.topics()) {
@@ -97,57 +122,30 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
         void run(GroupShard shard, OffsetCommitRequest request, Consumer<OffsetCommitResponse> answer);
     }
 
-    /** Asks what {@link #commit} asks. */
-    void ask(Access access, OffsetCommitRequest message, boolean byId) {
-        MetadataImage known = image.get();
-        for (OffsetCommitRequestTopic topic : message.topics()) {
-            String name = byId ? known.nameOf(topic.topicId()) : topic.name();
-            if (!byId || !name.isEmpty()) {
-                access.allows(Permission.READ_TOPIC, name);
-            }
-        }
-    }
-
-    /**
-     * Commits the offsets of the partitions that exist and that the client may read.
-     *
-     * @param byId whether the request names topics by id; the coordinator knows only their names
-     */
-    void commit(
-            Access access,
-            OffsetCommitRequest message,
-            boolean byId,
-            Commit commit,
-            Consumer<OffsetCommitResponse> respond) {
-        if (!byId) {
-            commit(access, message, commit, respond);
+    /** Commits the offsets of the partitions that exist and that the client may read. */
+    void commit(Topics topics, OffsetCommitRequest message, Commit commit, Consumer<OffsetCommitResponse> respond) {
+        if (!topics.byId()) {
+            commit(topics.denied(), message, commit, respond);
             return;
         }
-        MetadataImage known = image.get();
-        List<OffsetCommitRequestTopic> named = message.topics().stream()
-                .map(topic -> new OffsetCommitRequestTopic(
-                        known.nameOf(topic.topicId()), topic.topicId(), topic.partitions()))
-                .toList();
         Consumer<OffsetCommitResponse> withIds = committed -> {
             ErrorOf errors = errorsIn(committed);
             respond.accept(response(
-                    withTopics(message, named),
+                    withTopics(message, topics.named()),
                     (topic, partition) ->
                             topic.isEmpty() ? ErrorCode.UNKNOWN_TOPIC_ID.code() : errors.apply(topic, partition)));
         };
-        List<OffsetCommitRequestTopic> resolved =
-                named.stream().filter(topic -> !topic.name().isEmpty()).toList();
-        if (resolved.isEmpty()) {
+        if (topics.resolved().isEmpty()) {
             withIds.accept(OffsetCommitResponse.builder().build());
         } else {
-            commit(access, withTopics(message, resolved), commit, withIds);
+            commit(topics.denied(), withTopics(message, topics.resolved()), commit, withIds);
         }
     }
 
     private void commit(
-            Access access, OffsetCommitRequest message, Commit commit, Consumer<OffsetCommitResponse> respond) {
+            Set<String> denied, OffsetCommitRequest message, Commit commit, Consumer<OffsetCommitResponse> respond) {
         MetadataImage known = image.get();
-        Set<String> denied = access.denied(Permission.READ_TOPIC, message.topics(), OffsetCommitRequestTopic::name);
+
         if (denied.isEmpty() && message.topics().stream().allMatch(topic -> isWhollyKnown(known, topic))) {
             calls.call(
                     message.groupId(),

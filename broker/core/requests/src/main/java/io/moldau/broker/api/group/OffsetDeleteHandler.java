@@ -1,6 +1,6 @@
 package io.moldau.broker.api.group;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * Deletes a group's offsets of topics that it does not consume (KIP-496). Partitions that do not exist get an error
  * here.
  */
-public final class OffsetDeleteHandler implements ApiHandler<OffsetDeleteRequest> {
+public final class OffsetDeleteHandler implements PermittingHandler<OffsetDeleteRequest, Set<String>> {
 
     private final GroupCalls calls;
     private final Supplier<MetadataImage> image;
@@ -42,14 +42,13 @@ public final class OffsetDeleteHandler implements ApiHandler<OffsetDeleteRequest
     }
 
     @Override
-    public void ask(Access access, Request request, OffsetDeleteRequest message) {
-        access.ask(Permission.READ_TOPIC, message.topics(), OffsetDeleteRequestTopic::name);
+    public Set<String> permit(Access access, Request request, OffsetDeleteRequest message) {
+        return access.denied(Permission.READ_TOPIC, message.topics(), OffsetDeleteRequestTopic::name);
     }
 
     @Override
-    public void handle(Request request, OffsetDeleteRequest message) {
-        Set<String> denied =
-                request.access().denied(Permission.READ_TOPIC, message.topics(), OffsetDeleteRequestTopic::name);
+    public void handle(Request request, OffsetDeleteRequest message, Set<String> denied) {
+
         MetadataImage known = image.get();
         OffsetDeleteRequest existing = new OffsetDeleteRequest(
                 message.groupId(),

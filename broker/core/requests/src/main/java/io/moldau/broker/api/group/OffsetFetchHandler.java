@@ -1,6 +1,6 @@
 package io.moldau.broker.api.group;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.api.group.ZkOffsets.Found;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.TopicMetadata;
@@ -33,7 +33,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Returns the committed offsets of groups: of one group up to version 7, of any number of groups after. */
-public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> {
+public final class OffsetFetchHandler implements PermittingHandler<OffsetFetchRequest, OffsetFetchHandler.Denied> {
 
     /** It reads offsets from the metadata store. */
     private static final int ZOOKEEPER_VERSION = 0;
@@ -56,25 +56,37 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
         return ApiKey.OFFSET_FETCH;
     }
 
+    /** What a client may not describe; the topics only in version 0, as {@link #visible} checks them in the others. */
+    record Denied(Set<String> groups, Set<String> topics) {}
+
     @Override
-    public void ask(Access access, Request request, OffsetFetchRequest message) {
+    public Denied permit(Access access, Request request, OffsetFetchRequest message) {
         int version = request.header().apiVersion();
         if (version >= OffsetFetchRequest.GROUPS_SINCE) {
-            access.ask(Permission.DESCRIBE_GROUP, message.groups(), OffsetFetchRequestGroup::groupId);
-        } else if (access.allows(Permission.DESCRIBE_GROUP, message.groupId()) && version == ZOOKEEPER_VERSION) {
-            access.ask(
-                    Permission.DESCRIBE_TOPIC, Objects.requireNonNull(message.topics()), OffsetFetchRequestTopic::name);
+            return new Denied(
+                    access.denied(Permission.DESCRIBE_GROUP, message.groups(), OffsetFetchRequestGroup::groupId),
+                    Set.of());
+        } else if (!access.allows(Permission.DESCRIBE_GROUP, message.groupId())) {
+            return new Denied(Set.of(message.groupId()), Set.of());
         }
+        List<OffsetFetchRequestTopic> stored =
+                version == ZOOKEEPER_VERSION ? Objects.requireNonNull(message.topics()) : List.of();
+        return new Denied(Set.of(), access.denied(Permission.DESCRIBE_TOPIC, stored, OffsetFetchRequestTopic::name));
     }
 
     @Override
-    public void handle(Request request, OffsetFetchRequest message) {
+    public void handle(Request request, OffsetFetchRequest message, Denied denied) {
         int version = request.header().apiVersion();
         if (version == ZOOKEEPER_VERSION) {
-            fetchFromStore(request, asGroup(message));
+            fetchFromStore(request, denied, asGroup(message));
         } else if (version < OffsetFetchRequest.GROUPS_SINCE) {
             OffsetFetchRequestGroup only = asGroup(message);
-            fetch(request, only, message.requireStable(), group -> request.respond(single(only, group, version)));
+            fetch(
+                    request,
+                    denied,
+                    only,
+                    message.requireStable(),
+                    group -> request.respond(single(only, group, version)));
         } else {
             Set<String> seen = new HashSet<>();
             Gather.<OffsetFetchRequestGroup, OffsetFetchResponseGroup>each(
@@ -84,9 +96,9 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
                         if (!seen.add(requested.groupId())) {
                             answer.accept(failed(requested, ErrorCode.INVALID_REQUEST));
                         } else if (version < OffsetFetchRequestTopics.TOPIC_ID_SINCE) {
-                            fetch(request, requested, message.requireStable(), answer);
+                            fetch(request, denied, requested, message.requireStable(), answer);
                         } else {
-                            fetchById(request, requested, message.requireStable(), answer);
+                            fetchById(request, denied, requested, message.requireStable(), answer);
                         }
                     },
                     groups -> request.respond(
@@ -94,18 +106,18 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
         }
     }
 
-    private void fetchFromStore(Request request, OffsetFetchRequestGroup group) {
+    private void fetchFromStore(Request request, Denied denied, OffsetFetchRequestGroup group) {
         List<OffsetFetchRequestTopics> topics = Objects.requireNonNull(group.topics());
-        if (!request.access().allows(Permission.DESCRIBE_GROUP, group.groupId())) {
+        if (denied.groups().contains(group.groupId())) {
             request.respond(byPartition(topics, id -> Found.failed(ErrorCode.GROUP_AUTHORIZATION_FAILED)));
             return;
         }
-        Set<String> denied = request.access().denied(Permission.DESCRIBE_TOPIC, topics, OffsetFetchRequestTopics::name);
+
         MetadataImage known = image.get();
         Set<TopicPartition> existing = new LinkedHashSet<>();
         for (OffsetFetchRequestTopics topic : topics) {
             for (int partition : topic.partitionIndexes()) {
-                if (!denied.contains(topic.name()) && known.partition(topic.name(), partition) != null) {
+                if (!denied.topics().contains(topic.name()) && known.partition(topic.name(), partition) != null) {
                     existing.add(new TopicPartition(topic.name(), partition));
                 }
             }
@@ -117,7 +129,7 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
                 existing,
                 stored -> request.loop()
                         .run(() -> request.respond(byPartition(topics, id -> {
-                            if (denied.contains(id.topic())) {
+                            if (denied.topics().contains(id.topic())) {
                                 return Found.failed(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
                             }
                             return existing.contains(id) ? stored.apply(id) : unknown;
@@ -127,6 +139,7 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
     /** The coordinator knows only the names of topics. A topic that has no id any more is left out. */
     private void fetchById(
             Request request,
+            Denied denied,
             OffsetFetchRequestGroup requested,
             boolean requireStable,
             Consumer<OffsetFetchResponseGroup> answer) {
@@ -156,7 +169,7 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
                 requested.memberId(),
                 requested.memberEpoch(),
                 requested.topics() == null ? null : resolved);
-        fetch(request, byName, requireStable, found -> {
+        fetch(request, denied, byName, requireStable, found -> {
             List<OffsetFetchResponseTopics> topics = new ArrayList<>();
             for (OffsetFetchResponseTopics topic : found.topics()) {
                 TopicMetadata named = known.topic(topic.name());
@@ -173,14 +186,14 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
 
     private void fetch(
             Request request,
+            Denied denied,
             OffsetFetchRequestGroup requested,
             boolean requireStable,
             Consumer<OffsetFetchResponseGroup> answer) {
         Consumer<OffsetFetchResponseGroup> filter =
                 found -> request.decide(access -> visible(access, requested, found), answer);
         calls.callIfAllowed(
-                request.access(),
-                Permission.DESCRIBE_GROUP,
+                denied.groups(),
                 requested.groupId(),
                 shard -> shard.fetchOffsets(requested, requireStable, filter),
                 error -> answer.accept(failed(requested, error)));

@@ -1,6 +1,6 @@
 package io.moldau.broker.api.group;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.coordinator.TransactionalProducer;
 import io.moldau.broker.coordinator.txn.TransactionVerifier;
 import io.moldau.broker.network.Request;
@@ -27,7 +27,8 @@ import io.moldau.protocol.message.TxnOffsetCommitResponse.TxnOffsetCommitRespons
  * Commits a group's offsets within a producer's transaction (KIP-98). The transaction coordinator, on a Kafka or a
  * Moldau broker, ends the transaction with a marker in the group's log.
  */
-public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitRequest> {
+public final class TxnOffsetCommitHandler
+        implements PermittingHandler<TxnOffsetCommitRequest, OffsetCommitHandler.Topics> {
 
     /** Older producers fail permanently on COORDINATOR_LOAD_IN_PROGRESS (KAFKA-7296). */
     private static final int KNOWS_LOADING_SINCE = 2;
@@ -64,13 +65,13 @@ public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitR
     }
 
     @Override
-    public void ask(Access access, Request request, TxnOffsetCommitRequest message) {
-        commits.ask(
+    public OffsetCommitHandler.Topics permit(Access access, Request request, TxnOffsetCommitRequest message) {
+        return commits.permit(
                 access, plain(message), request.header().apiVersion() >= TxnOffsetCommitRequestTopic.TOPIC_ID_SINCE);
     }
 
     @Override
-    public void handle(Request request, TxnOffsetCommitRequest message) {
+    public void handle(Request request, TxnOffsetCommitRequest message, OffsetCommitHandler.Topics topics) {
         int version = request.header().apiVersion();
         TopicPartition log = lookup.partitionOf(message.groupId());
         if (log == null) {
@@ -86,7 +87,7 @@ public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitR
                         .appends()
                         .verifyOffsets(message.producerId(), message.producerEpoch(), check, error -> {
                             if (error == ErrorCode.NONE) {
-                                commit(request, message, version);
+                                commit(request, message, topics, version);
                             } else {
                                 request.respond(refused(message, error));
                             }
@@ -97,19 +98,14 @@ public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitR
         });
     }
 
-    private void commit(Request request, TxnOffsetCommitRequest message, int version) {
+    private void commit(
+            Request request, TxnOffsetCommitRequest message, OffsetCommitHandler.Topics topics, int version) {
         var producer = new TransactionalProducer(message.producerId(), message.producerEpoch());
-        try {
-            commits.commit(
-                    request.access(),
-                    plain(message),
-                    version >= TxnOffsetCommitRequestTopic.TOPIC_ID_SINCE,
-                    (shard, offsets, answer) -> shard.commitOffsets(offsets, version, producer, answer),
-                    answer -> request.respond(response(answer, version)));
-        } catch (ApiException e) {
-            // A topic has become known since a plug-in was asked.
-            request.respond(refused(message, e.error()));
-        }
+        commits.commit(
+                topics,
+                plain(message),
+                (shard, offsets, answer) -> shard.commitOffsets(offsets, version, producer, answer),
+                answer -> request.respond(response(answer, version)));
     }
 
     private static TxnOffsetCommitResponse refused(TxnOffsetCommitRequest message, ErrorCode error) {

@@ -1,6 +1,6 @@
 package io.moldau.broker.api.produce;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.coordinator.txn.TransactionVerifier;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;
@@ -10,7 +10,6 @@ import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.TransactionCheck;
 import io.moldau.broker.security.acl.Access;
-import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
@@ -31,7 +30,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Handles Produce. Stateless. */
-public final class ProduceHandler implements ApiHandler<ProduceRequest> {
+public final class ProduceHandler implements PermittingHandler<ProduceRequest, ProduceRules> {
 
     private static final short ALL = -1;
 
@@ -75,27 +74,12 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
     }
 
     @Override
-    public void ask(Access access, Request request, ProduceRequest body) {
-        boolean isTransactional = body.topicData().stream()
-                .flatMap(topic -> topic.partitionData().stream())
-                .anyMatch(partition -> partition.records() instanceof MemoryRecords records
-                        && ProduceRules.isTransactional(records.buffer()));
-        String id = body.transactionalId();
-        if (isTransactional && (id == null || !access.allows(Permission.WRITE_TRANSACTIONAL_ID, id))) {
-            return;
-        }
-        boolean byId = request.header().apiVersion() >= TopicProduceData.TOPIC_ID_SINCE;
-        for (TopicProduceData topic : body.topicData()) {
-            String name = byId ? cluster.get().nameOf(topic.topicId()) : topic.name();
-            if ((!byId || !name.isEmpty()) && !topic.partitionData().isEmpty()) {
-                // Kafka counts one reference for the topic, not one for each partition.
-                access.ask(Permission.WRITE_TOPIC, List.of(topic), each -> name);
-            }
-        }
+    public ProduceRules permit(Access access, Request request, ProduceRequest body) {
+        return ProduceRules.of(request.header().apiVersion(), body, cluster.get(), access);
     }
 
     @Override
-    public void handle(Request request, ProduceRequest body) {
+    public void handle(Request request, ProduceRequest body, ProduceRules rules) {
         boolean byId = request.header().apiVersion() >= TopicProduceData.TOPIC_ID_SINCE;
         if (byId && lacksTopicIds(body)) {
             request.disconnect("the controller gives topics no ids, so the producer has to negotiate an older version");
@@ -109,7 +93,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
         List<ByteBuf> batches = new ArrayList<>(count);
         Uuid[] topicIds = byId ? new Uuid[count] : BY_NAME;
         for (TopicProduceData topic : body.topicData()) {
-            String name = byId ? cluster.get().nameOf(topic.topicId()) : topic.name();
+            String name = byId ? rules.cluster().nameOf(topic.topicId()) : topic.name();
             for (PartitionProduceData partition : topic.partitionData()) {
                 if (byId) {
                     topicIds[ids.size()] = topic.topicId();
@@ -123,7 +107,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
         }
         ProduceResponder answer = new ProduceResponder(request, body, ids, cluster);
         Gather<AppendReply> replies = new Gather<>(request.loop(), ids.size(), answer::send);
-        ProduceRules rules = ProduceRules.of(request.header().apiVersion(), body, ids, batches, request.access());
+
         AtomicInteger inUse = new AtomicInteger(ids.size());
         Runnable released = () -> {
             if (inUse.decrementAndGet() == 0 && body.acks() == ALL) {

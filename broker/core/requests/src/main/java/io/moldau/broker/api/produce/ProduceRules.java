@@ -1,15 +1,16 @@
 package io.moldau.broker.api.produce;
 
 import io.moldau.broker.coordinator.topics.InternalTopics;
+import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.partition.AppendReply;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ErrorCode;
-import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ProduceRequest;
 import io.moldau.protocol.message.ProduceRequest.TopicProduceData;
 import io.moldau.protocol.record.CompressionType;
 import io.moldau.protocol.record.LegacyMessage;
+import io.moldau.protocol.record.MemoryRecords;
 import io.moldau.protocol.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
@@ -24,22 +25,23 @@ import org.jspecify.annotations.Nullable;
  * @param messagesAllowed whether this version carries message sets of formats 0 and 1
  * @param byId whether the request names topics by id; an unknown one has an empty name
  * @param deniedTopics the topics to which the client may not write
+ * @param cluster names the ids as they were authorised; a later image may know more
  */
 record ProduceRules(
         @Nullable AppendReply refusal,
         boolean zstdAllowed,
         boolean messagesAllowed,
         boolean byId,
-        Set<String> deniedTopics) {
+        Set<String> deniedTopics,
+        MetadataImage cluster) {
 
     private static final int ZSTD_SINCE = 7;
 
     /** The first version that carries only batches of format v2. */
     private static final int BATCHES_SINCE = 3;
 
-    static ProduceRules of(
-            int version, ProduceRequest body, List<TopicPartition> ids, List<ByteBuf> batches, Access access) {
-        if (access.isRestricted() && batches.stream().anyMatch(ProduceRules::isTransactional)) {
+    static ProduceRules of(int version, ProduceRequest body, MetadataImage cluster, Access access) {
+        if (access.isRestricted() && isTransactional(body)) {
             String id = body.transactionalId();
             if (id == null || !access.allows(Permission.WRITE_TRANSACTIONAL_ID, id)) {
                 return new ProduceRules(
@@ -47,28 +49,40 @@ record ProduceRules(
                         false,
                         false,
                         false,
-                        Set.of());
+                        Set.of(),
+                        cluster);
             }
         }
         boolean byId = version >= TopicProduceData.TOPIC_ID_SINCE;
-        List<TopicPartition> known = byId && access.isRestricted()
-                ? ids.stream().filter(id -> !id.topic().isEmpty()).toList()
-                : ids;
-        Set<String> denied = access.denied(Permission.WRITE_TOPIC, known, TopicPartition::topic);
+        Set<String> denied = access.isRestricted() ? denied(body, byId, cluster, access) : Set.of();
         if (body.acks() < -1 || body.acks() > 1) {
             return new ProduceRules(
                     AppendReply.failed(ErrorCode.INVALID_REQUIRED_ACKS, "acks=" + body.acks() + ": must be 0, 1 or -1"),
                     false,
                     false,
                     byId,
-                    denied);
+                    denied,
+                    cluster);
         }
-        return new ProduceRules(null, version >= ZSTD_SINCE, version < BATCHES_SINCE, byId, denied);
+        return new ProduceRules(null, version >= ZSTD_SINCE, version < BATCHES_SINCE, byId, denied, cluster);
+    }
+
+    /** Kafka tells a plug-in of one reference for a topic, not of one for each partition. */
+    private static Set<String> denied(ProduceRequest body, boolean byId, MetadataImage cluster, Access access) {
+        List<String> names = body.topicData().stream()
+                .filter(topic -> !topic.partitionData().isEmpty())
+                .map(topic -> byId ? cluster.nameOf(topic.topicId()) : topic.name())
+                .filter(name -> !byId || !name.isEmpty())
+                .toList();
+        return access.denied(Permission.WRITE_TOPIC, names, name -> name);
     }
 
     /** The header of each batch decides, not whether the request has a transactional id (CVE-2018-17196). */
-    static boolean isTransactional(ByteBuf batch) {
-        return (attributes(batch) & RecordBatch.TRANSACTIONAL_BIT) != 0;
+    private static boolean isTransactional(ProduceRequest body) {
+        return body.topicData().stream()
+                .flatMap(topic -> topic.partitionData().stream())
+                .anyMatch(partition -> partition.records() instanceof MemoryRecords records
+                        && (attributes(records.buffer()) & RecordBatch.TRANSACTIONAL_BIT) != 0);
     }
 
     private static boolean isMessageSet(ByteBuf records) {

@@ -1,6 +1,6 @@
 package io.moldau.broker.api.records;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.DeletionReply;
@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Answers DeleteRecords: deletes all records before an offset (KIP-107). Stateless. */
-public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsRequest> {
+public final class DeleteRecordsHandler implements PermittingHandler<DeleteRecordsRequest, Set<String>> {
 
     private final Partitions partitions;
 
@@ -37,12 +37,12 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
     }
 
     @Override
-    public void ask(Access access, Request request, DeleteRecordsRequest body) {
-        access.ask(Permission.DELETE_TOPIC, body.topics(), DeleteRecordsTopic::name);
+    public Set<String> permit(Access access, Request request, DeleteRecordsRequest body) {
+        return access.denied(Permission.DELETE_TOPIC, body.topics(), DeleteRecordsTopic::name);
     }
 
     @Override
-    public void handle(Request request, DeleteRecordsRequest body) {
+    public void handle(Request request, DeleteRecordsRequest body, Set<String> denied) {
         List<TopicPartition> ids = new ArrayList<>();
         List<DeleteRecordsPartition> requested = new ArrayList<>();
         for (DeleteRecordsTopic topic : body.topics()) {
@@ -53,7 +53,7 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
         }
         Gather<DeleteRecordsPartitionResult> results =
                 new Gather<>(request.loop(), ids.size(), all -> request.respond(response(body, all)));
-        Set<String> denied = request.access().denied(Permission.DELETE_TOPIC, body.topics(), DeleteRecordsTopic::name);
+
         partitions.forEach(
                 ids,
                 (shard, index) -> delete(

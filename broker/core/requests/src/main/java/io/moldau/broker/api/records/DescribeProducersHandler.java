@@ -1,6 +1,6 @@
 package io.moldau.broker.api.records;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.api.records.PartitionCalls.Call;
 import io.moldau.broker.log.producer.ActiveProducer;
 import io.moldau.broker.network.Request;
@@ -24,7 +24,7 @@ import java.util.Set;
  * Answers DescribeProducers: the active producers of a partition and their open transactions (KIP-664). Any replica can
  * answer. Stateless.
  */
-public final class DescribeProducersHandler implements ApiHandler<DescribeProducersRequest> {
+public final class DescribeProducersHandler implements PermittingHandler<DescribeProducersRequest, Set<String>> {
 
     private final Partitions partitions;
 
@@ -38,19 +38,19 @@ public final class DescribeProducersHandler implements ApiHandler<DescribeProduc
     }
 
     @Override
-    public void ask(Access access, Request request, DescribeProducersRequest body) {
-        access.ask(Permission.READ_TOPIC, body.topics(), TopicRequest::name);
+    public Set<String> permit(Access access, Request request, DescribeProducersRequest body) {
+        return access.denied(Permission.READ_TOPIC, body.topics(), TopicRequest::name);
     }
 
     @Override
-    public void handle(Request request, DescribeProducersRequest body) {
+    public void handle(Request request, DescribeProducersRequest body, Set<String> denied) {
         List<Call<Integer>> calls = new ArrayList<>();
         for (TopicRequest topic : body.topics()) {
             for (int partition : topic.partitionIndexes()) {
                 calls.add(new Call<>(new TopicPartition(topic.name(), partition), partition));
             }
         }
-        Set<String> denied = request.access().denied(Permission.READ_TOPIC, body.topics(), TopicRequest::name);
+
         new PartitionCalls<Integer, PartitionResponse>(
                         denied,
                         (partition, index) -> answer(

@@ -1,7 +1,7 @@
 package io.moldau.broker.api.records;
 
-import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.Duplicates;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.api.records.PartitionCalls.Call;
 import io.moldau.broker.log.TimestampedOffset;
 import io.moldau.broker.network.Request;
@@ -36,7 +36,7 @@ import java.util.stream.IntStream;
  * Answers ListOffsets: the first and last offsets of a partition, and the first record at or after a timestamp.
  * Stateless.
  */
-public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> {
+public final class ListOffsetsHandler implements PermittingHandler<ListOffsetsRequest, Set<String>> {
 
     /** The lowest special timestamp that a version knows; the others lie between it and −1. */
     private static long oldestSpecial(int version) {
@@ -82,13 +82,16 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
         return ApiKey.LIST_OFFSETS;
     }
 
+    /** Kafka requires Describe of followers too: there, one with only ClusterAction never recovers from an out-of-range offset. */
     @Override
-    public void ask(Access access, Request request, ListOffsetsRequest body) {
-        denied(access, body);
+    public Set<String> permit(Access access, Request request, ListOffsetsRequest body) {
+        return body.replicaId() >= 0 && access.allowsQuietly(Permission.CLUSTER_ACTION)
+                ? Set.of()
+                : access.denied(Permission.DESCRIBE_TOPIC, body.topics(), ListOffsetsTopic::name);
     }
 
     @Override
-    public void handle(Request request, ListOffsetsRequest body) {
+    public void handle(Request request, ListOffsetsRequest body, Set<String> denied) {
         Reader reader = reader(body);
         List<TopicPartition> ids = body.topics().stream()
                 .flatMap(topic -> topic.partitions().stream()
@@ -108,7 +111,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
                                 request.header().apiVersion())));
             }
         }
-        Set<String> denied = denied(request.access(), body);
+
         var queries = new PartitionCalls<Query, CompletableFuture<ListOffsetsPartitionResponse>>(
                 denied,
                 (partition, query) ->
@@ -247,12 +250,5 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
                         answers,
                         (topic, own) -> new ListOffsetsTopicResponse(topic.name(), own)))
                 .build();
-    }
-
-    /** Kafka requires Describe of followers too: there, one with only ClusterAction never recovers from an out-of-range offset. */
-    private static Set<String> denied(Access access, ListOffsetsRequest body) {
-        return body.replicaId() >= 0 && access.allowsQuietly(Permission.CLUSTER_ACTION)
-                ? Set.of()
-                : access.denied(Permission.DESCRIBE_TOPIC, body.topics(), ListOffsetsTopic::name);
     }
 }

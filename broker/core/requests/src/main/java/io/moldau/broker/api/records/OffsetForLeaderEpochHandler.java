@@ -1,6 +1,6 @@
 package io.moldau.broker.api.records;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.api.records.PartitionCalls.Call;
 import io.moldau.broker.log.EpochEnd;
 import io.moldau.broker.network.Request;
@@ -23,7 +23,7 @@ import java.util.Set;
  * Answers OffsetForLeaderEpoch: the end offset of a leader epoch, with which a reader finds where two logs diverge
  * (KIP-320). Stateless.
  */
-public final class OffsetForLeaderEpochHandler implements ApiHandler<OffsetForLeaderEpochRequest> {
+public final class OffsetForLeaderEpochHandler implements PermittingHandler<OffsetForLeaderEpochRequest, Set<String>> {
 
     private final Partitions partitions;
 
@@ -37,19 +37,21 @@ public final class OffsetForLeaderEpochHandler implements ApiHandler<OffsetForLe
     }
 
     @Override
-    public void ask(Access access, Request request, OffsetForLeaderEpochRequest body) {
-        denied(access, body);
+    public Set<String> permit(Access access, Request request, OffsetForLeaderEpochRequest body) {
+        return access.allowsQuietly(Permission.CLUSTER_ACTION)
+                ? Set.of()
+                : access.denied(Permission.DESCRIBE_TOPIC, body.topics(), OffsetForLeaderTopic::topic);
     }
 
     @Override
-    public void handle(Request request, OffsetForLeaderEpochRequest body) {
+    public void handle(Request request, OffsetForLeaderEpochRequest body, Set<String> denied) {
         List<Call<OffsetForLeaderPartition>> calls = new ArrayList<>();
         for (OffsetForLeaderTopic topic : body.topics()) {
             for (OffsetForLeaderPartition partition : topic.partitions()) {
                 calls.add(new Call<>(new TopicPartition(topic.topic(), partition.partition()), partition));
             }
         }
-        Set<String> denied = denied(request.access(), body);
+
         new PartitionCalls<OffsetForLeaderPartition, EpochEndOffset>(
                         denied,
                         (partition, requested) -> {
@@ -77,11 +79,5 @@ public final class OffsetForLeaderEpochHandler implements ApiHandler<OffsetForLe
                         ends,
                         (topic, own) -> new OffsetForLeaderTopicResult(topic.topic(), own)))
                 .build();
-    }
-
-    private static Set<String> denied(Access access, OffsetForLeaderEpochRequest body) {
-        return access.allowsQuietly(Permission.CLUSTER_ACTION)
-                ? Set.of()
-                : access.denied(Permission.DESCRIBE_TOPIC, body.topics(), OffsetForLeaderTopic::topic);
     }
 }

@@ -1,6 +1,6 @@
 package io.moldau.broker.api.records;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.network.Request;
@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  * transaction coordinator decided (KIP-98). Stateless. For a coordinator's log, that coordinator then applies or
  * discards what the transaction wrote.
  */
-public final class WriteTxnMarkersHandler implements ApiHandler<WriteTxnMarkersRequest> {
+public final class WriteTxnMarkersHandler implements PermittingHandler<WriteTxnMarkersRequest, Boolean> {
 
     private final Partitions partitions;
     private final Coordinators<?> groups;
@@ -52,14 +52,15 @@ public final class WriteTxnMarkersHandler implements ApiHandler<WriteTxnMarkersR
         return ApiKey.WRITE_TXN_MARKERS;
     }
 
+    /** Administrators abort hanging transactions this way (KIP-1037). */
     @Override
-    public void ask(Access access, Request request, WriteTxnMarkersRequest body) {
-        isAllowed(access);
+    public Boolean permit(Access access, Request request, WriteTxnMarkersRequest body) {
+        return access.allowsQuietly(Permission.ALTER_CLUSTER) || access.allows(Permission.CLUSTER_ACTION);
     }
 
     @Override
-    public void handle(Request request, WriteTxnMarkersRequest body) {
-        if (!isAllowed(request.access())) {
+    public void handle(Request request, WriteTxnMarkersRequest body, Boolean isAllowed) {
+        if (!isAllowed) {
             throw new ApiException(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
         }
         List<TopicPartition> ids = new ArrayList<>();
@@ -142,10 +143,5 @@ public final class WriteTxnMarkersHandler implements ApiHandler<WriteTxnMarkersR
     @Override
     public ApiMessage failure(WriteTxnMarkersRequest message, ApiException error) {
         return response(message, Stream.generate(error::error).iterator());
-    }
-
-    /** Administrators abort hanging transactions this way (KIP-1037). */
-    private static boolean isAllowed(Access access) {
-        return access.allowsQuietly(Permission.ALTER_CLUSTER) || access.allows(Permission.CLUSTER_ACTION);
     }
 }

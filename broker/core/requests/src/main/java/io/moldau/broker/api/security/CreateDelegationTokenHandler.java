@@ -1,6 +1,6 @@
 package io.moldau.broker.api.security;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
@@ -17,7 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Creates a delegation token for the client or, if an ACL allows it, for another owner (KIP-373). */
-final class CreateDelegationTokenHandler implements ApiHandler<CreateDelegationTokenRequest> {
+final class CreateDelegationTokenHandler implements PermittingHandler<CreateDelegationTokenRequest, Principal> {
     private final TokenWriter writer;
     private final TokenFeed feed;
 
@@ -32,14 +32,20 @@ final class CreateDelegationTokenHandler implements ApiHandler<CreateDelegationT
     }
 
     @Override
-    public void ask(Access access, Request request, CreateDelegationTokenRequest message) {
-        allowedOwner(access, request.identity().principal(), message);
+    public Principal permit(Access access, Request request, CreateDelegationTokenRequest message) {
+        Principal requester = request.identity().principal();
+        String name = message.ownerPrincipalName();
+        Principal owner = name == null || name.isEmpty() ? requester : user(message.ownerPrincipalType(), name);
+        if (!owner.equals(requester) && !access.allows(Permission.CREATE_TOKENS, owner.toString())) {
+            throw new ApiException(ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED);
+        }
+        return owner;
     }
 
     @Override
-    public void handle(Request request, CreateDelegationTokenRequest message) {
+    public void handle(Request request, CreateDelegationTokenRequest message, Principal owner) {
         Principal requester = request.identity().principal();
-        Principal owner = allowedOwner(request.access(), requester, message);
+
         List<Principal> renewers = message.renewers().stream()
                 .map(renewer -> user(renewer.principalType(), renewer.principalName()))
                 .toList();
@@ -85,14 +91,5 @@ final class CreateDelegationTokenHandler implements ApiHandler<CreateDelegationT
                 .tokenId(token.id())
                 .hmac(feed.hmac(token.id()))
                 .build();
-    }
-
-    private static Principal allowedOwner(Access access, Principal requester, CreateDelegationTokenRequest message) {
-        String name = message.ownerPrincipalName();
-        Principal owner = name == null || name.isEmpty() ? requester : user(message.ownerPrincipalType(), name);
-        if (!owner.equals(requester) && !access.allows(Permission.CREATE_TOKENS, owner.toString())) {
-            throw new ApiException(ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED);
-        }
-        return owner;
     }
 }

@@ -1,7 +1,7 @@
 package io.moldau.broker.api.topics;
 
-import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.Duplicates;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.TopicMetadata;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Asks the controller to add partitions to topics, and answers when this broker's metadata has their leaders or the
  * request times out.
  */
-public final class CreatePartitionsHandler implements ApiHandler<CreatePartitionsRequest> {
+public final class CreatePartitionsHandler implements PermittingHandler<CreatePartitionsRequest, Set<String>> {
 
     private final Controller controller;
     private final MetadataCache metadata;
@@ -46,13 +46,13 @@ public final class CreatePartitionsHandler implements ApiHandler<CreatePartition
     }
 
     @Override
-    public void ask(Access access, Request request, CreatePartitionsRequest message) {
-        access.ask(Permission.ALTER_TOPIC, message.topics(), CreatePartitionsTopic::name);
+    public Set<String> permit(Access access, Request request, CreatePartitionsRequest message) {
+        return access.denied(Permission.ALTER_TOPIC, message.topics(), CreatePartitionsTopic::name);
     }
 
     @Override
-    public void handle(Request request, CreatePartitionsRequest message) {
-        answer(request.access(), request.quotas(), message, request::respond);
+    public void handle(Request request, CreatePartitionsRequest message, Set<String> denied) {
+        answer(denied, request.quotas(), message, request::respond);
     }
 
     /**
@@ -60,7 +60,7 @@ public final class CreatePartitionsHandler implements ApiHandler<CreatePartition
      * request.
      */
     void answer(
-            Access access,
+            Set<String> denied,
             RequestQuotas quotas,
             CreatePartitionsRequest message,
             Consumer<CreatePartitionsResponse> respond) {
@@ -73,7 +73,7 @@ public final class CreatePartitionsHandler implements ApiHandler<CreatePartition
                 results.put(
                         topic.name(),
                         result(topic.name(), ErrorCode.INVALID_REQUEST, "the request names this topic twice"));
-            } else if (!access.allows(Permission.ALTER_TOPIC, topic.name())) {
+            } else if (denied.contains(topic.name())) {
                 results.put(
                         topic.name(),
                         result(

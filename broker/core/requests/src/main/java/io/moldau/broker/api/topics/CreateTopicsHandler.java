@@ -1,7 +1,7 @@
 package io.moldau.broker.api.topics;
 
-import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.Duplicates;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.api.configs.TieringRules;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.MetadataCache;
@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * next request finds the topics, or when the request times out. This handler checks the request itself; the controller
  * checks it against the cluster's state.
  */
-public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest> {
+public final class CreateTopicsHandler implements PermittingHandler<CreateTopicsRequest, CreateTopicsHandler.Denied> {
 
     private static final int DEFAULT = -1;
 
@@ -82,17 +83,24 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
         return ApiKey.CREATE_TOPICS;
     }
 
+    /** The topics that a client may not create, and those whose settings it may not see. */
+    public record Denied(Set<String> creation, Set<String> settings) {}
+
     @Override
-    public void ask(Access access, Request request, CreateTopicsRequest message) {
-        if (!access.allowsQuietly(Permission.CREATE_IN_CLUSTER)) {
-            access.ask(Permission.CREATE_TOPIC, message.topics(), CreatableTopic::name);
-        }
-        message.topics().forEach(topic -> access.allowsQuietly(Permission.DESCRIBE_TOPIC_CONFIGS, topic.name()));
+    public Denied permit(Access access, Request request, CreateTopicsRequest message) {
+        return new Denied(
+                access.allowsQuietly(Permission.CREATE_IN_CLUSTER)
+                        ? Set.of()
+                        : access.denied(Permission.CREATE_TOPIC, message.topics(), CreatableTopic::name),
+                message.topics().stream()
+                        .map(CreatableTopic::name)
+                        .filter(name -> !access.allowsQuietly(Permission.DESCRIBE_TOPIC_CONFIGS, name))
+                        .collect(Collectors.toSet()));
     }
 
     @Override
-    public void handle(Request request, CreateTopicsRequest message) {
-        answer(request.identity().principal(), request.access(), request.quotas(), message, request::respond);
+    public void handle(Request request, CreateTopicsRequest message, Denied denied) {
+        answer(request.identity().principal(), denied, request.quotas(), message, request::respond);
     }
 
     /**
@@ -101,7 +109,7 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
      */
     public void answer(
             Principal client,
-            Access access,
+            Denied denied,
             RequestQuotas quotas,
             CreateTopicsRequest message,
             Consumer<CreateTopicsResponse> respond) {
@@ -109,7 +117,7 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
                 message.topics().stream().map(CreatableTopic::name).toList());
         Map<String, CreatableTopicResult> results = new LinkedHashMap<>();
         List<NewTopic> wanted = new ArrayList<>();
-        boolean createsAny = access.allowsQuietly(Permission.CREATE_IN_CLUSTER);
+
         for (CreatableTopic topic : message.topics()) {
             String name = topic.name();
             results.put(name, failed(name, ErrorCode.NOT_CONTROLLER, ErrorCode.NOT_CONTROLLER.message()));
@@ -123,7 +131,7 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
                 results.put(name, failed(name, ErrorCode.INVALID_REQUEST, "the request names this topic twice"));
                 continue;
             }
-            if (!createsAny && !access.allows(Permission.CREATE_TOPIC, name)) {
+            if (denied.creation().contains(name)) {
                 results.put(
                         name,
                         failed(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED, "not authorised to create this topic"));
@@ -144,7 +152,7 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
             List<TopicImage> created = new ArrayList<>();
             answer.ifPresent(outcomes -> {
                 for (int i = 0; i < wanted.size(); i++) {
-                    results.put(wanted.get(i).name(), result(access, wanted.get(i), outcomes.get(i)));
+                    results.put(wanted.get(i).name(), result(denied, wanted.get(i), outcomes.get(i)));
                     TopicImage topic = outcomes.get(i).value();
                     if (topic != null && !message.validateOnly()) {
                         created.add(topic);
@@ -224,12 +232,12 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
         return Result.of(new NewTopic(topic.name(), partitions, replicationFactor, assignments, configs));
     }
 
-    private CreatableTopicResult result(Access access, NewTopic wanted, Result<TopicImage> outcome) {
+    private CreatableTopicResult result(Denied denied, NewTopic wanted, Result<TopicImage> outcome) {
         TopicImage topic = outcome.value();
         if (topic == null) {
             return failed(wanted.name(), outcome.error(), outcome.message());
         }
-        if (!access.allowsQuietly(Permission.DESCRIBE_TOPIC_CONFIGS, topic.name())) {
+        if (denied.settings().contains(topic.name())) {
             return CreatableTopicResult.builder()
                     .name(topic.name())
                     .topicId(topic.id())

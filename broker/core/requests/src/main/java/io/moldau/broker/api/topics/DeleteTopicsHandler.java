@@ -1,7 +1,7 @@
 package io.moldau.broker.api.topics;
 
-import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.Duplicates;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataImage;
@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * metadata. The response also waits a short time for the live replicas, so that a client can create a topic of the
  * same name at once, unless a replica is offline or slow.
  */
-public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest> {
+public final class DeleteTopicsHandler
+        implements PermittingHandler<DeleteTopicsRequest, List<DeleteTopicsHandler.Target>> {
 
     /** The longest wait for the replicas; at most half of the request's timeout, so that the client still listens. */
     private static final int REPLICAS_WAIT_MS = 3_000;
@@ -63,24 +64,18 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
     }
 
     @Override
-    public void ask(Access access, Request request, DeleteTopicsRequest message) {
-        int version = request.header().apiVersion();
-        targets(access, requested(message, version), version);
+    public List<Target> permit(Access access, Request request, DeleteTopicsRequest message) {
+        return targets(access, message, request.header().apiVersion());
     }
 
     @Override
-    public void handle(Request request, DeleteTopicsRequest message) {
-        answer(request.access(), request.quotas(), message, request.header().apiVersion(), request::respond);
+    public void handle(Request request, DeleteTopicsRequest message, List<Target> targets) {
+        answer(targets, request.quotas(), message.timeoutMs(), request::respond);
     }
 
     /** Answers exactly once, immediately or on the controller's loop; the results are in the order of the request. */
-    void answer(
-            Access access,
-            RequestQuotas quotas,
-            DeleteTopicsRequest message,
-            int version,
-            Consumer<DeleteTopicsResponse> respond) {
-        List<Target> targets = targets(access, requested(message, version), version);
+    void answer(List<Target> targets, RequestQuotas quotas, int timeoutMs, Consumer<DeleteTopicsResponse> respond) {
+
         List<Target> wanted = targets.stream()
                 .filter(target -> target.error == ErrorCode.NONE)
                 .toList();
@@ -102,7 +97,7 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
                             wanted.get(i).fail(result.error(), result.message());
                         }
                     }
-                    new Completion(targets, respond).await(message.timeoutMs());
+                    new Completion(targets, respond).await(timeoutMs);
                 });
     }
 
@@ -114,7 +109,8 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
                         .toList();
     }
 
-    private List<Target> targets(Access access, List<DeleteTopicState> requested, int version) {
+    List<Target> targets(Access access, DeleteTopicsRequest message, int version) {
+        List<DeleteTopicState> requested = requested(message, version);
         MetadataImage image = metadata.image();
         List<Target> targets = new ArrayList<>(requested.size());
         for (DeleteTopicState topic : requested) {
@@ -163,7 +159,7 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
     }
 
     /** One topic of a request and its result. */
-    private static final class Target {
+    static final class Target {
         private final String name;
         private final Uuid id;
         private ErrorCode error = ErrorCode.NONE;

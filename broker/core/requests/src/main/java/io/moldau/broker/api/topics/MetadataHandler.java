@@ -27,8 +27,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Answers Metadata: the live brokers, the topics and their leaders; may create an unknown topic. */
@@ -55,56 +53,40 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
     @Override
     public void handle(Request request, MetadataRequest message) {
         int version = request.header().apiVersion();
-        Predicate<String> create =
-                name -> autoCreation.request(request.identity().principal(), name, request.quotas());
-        // A pass for a plug-in creates nothing, and the response shows the image that it has asked about.
-        Function<Access, MetadataImage> pass = access -> {
-            MetadataImage image = metadata.image();
-            if (access.isAsking()) {
-                answer(image, access, name -> false, message, version, request.listener());
-            }
-            return image;
-        };
         request.decide(
-                pass,
-                image ->
-                        request.respond(answer(image, request.access(), create, message, version, request.listener())));
+                access -> draft(access, message, version, request.listener()),
+                draft -> request.respond(complete(draft, request.identity().principal(), request.quotas())));
     }
 
-    /** The response to a request that arrived on {@code listener}: it has the addresses of that listener. */
-    MetadataResponse answer(
-            Principal client,
-            Access access,
-            RequestQuotas quotas,
-            MetadataRequest message,
-            int version,
-            String listener) {
-        return answer(
-                metadata.image(),
-                access,
-                name -> autoCreation.request(client, name, quotas),
-                message,
-                version,
-                listener);
-    }
+    /** A response without its topics, the topics as they are now, and the unknown ones that the client may create. */
+    record Draft(MetadataResponse.Builder response, List<MetadataResponseTopic> topics, Set<String> creatable) {}
 
-    private MetadataResponse answer(
-            MetadataImage image,
-            Access access,
-            Predicate<String> create,
-            MetadataRequest message,
-            int version,
-            String listener) {
-        return MetadataResponse.builder()
+    /** Changes nothing. The response has the addresses of {@code listener}. */
+    Draft draft(Access access, MetadataRequest message, int version, String listener) {
+        MetadataImage image = metadata.image();
+        Set<String> creatable = new HashSet<>();
+        List<MetadataResponseTopic> topics = topics(image, message, version, listener, access, creatable);
+        MetadataResponse.Builder response = MetadataResponse.builder()
                 .brokers(brokers(image, listener))
                 .clusterId(clusterId)
                 .controllerId(image.controllerId())
-                .topics(topics(image, message, version, listener, access, create))
                 .clusterAuthorizedOperations(
                         message.includeClusterAuthorizedOperations()
                                 ? access.clusterOperations()
-                                : Access.NOT_REQUESTED)
-                .build();
+                                : Access.NOT_REQUESTED);
+        return new Draft(response, topics, creatable);
+    }
+
+    /** Requests the creation of the unknown topics. */
+    MetadataResponse complete(Draft draft, Principal client, RequestQuotas quotas) {
+        List<MetadataResponseTopic> topics = new ArrayList<>(draft.topics());
+        topics.replaceAll(topic -> {
+            String name = topic.name();
+            return name != null && draft.creatable().contains(name) && autoCreation.request(client, name, quotas)
+                    ? failed(autoCreation.errorOfRequested(name), name, Uuid.ZERO)
+                    : topic;
+        });
+        return draft.response().topics(topics).build();
     }
 
     @Override
@@ -138,7 +120,7 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
             int version,
             String listener,
             Access access,
-            Predicate<String> create) {
+            Set<String> creatable) {
         TopicDescriber describer = new TopicDescriber(
                 image,
                 listener,
@@ -161,7 +143,8 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
             // Describes each topic once, however often the request names it: the description may be a thousand times as
             // long as the name.
             if (nameOf(topic) == null ? ids.add(topic.topicId()) : names.add(topic.name())) {
-                answers.add(topic(image, describer, topic, version, message.allowAutoTopicCreation(), access, create));
+                answers.add(
+                        topic(image, describer, topic, version, message.allowAutoTopicCreation(), access, creatable));
             }
         }
         return answers;
@@ -179,7 +162,7 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
             int version,
             boolean mayCreate,
             Access access,
-            Predicate<String> create) {
+            Set<String> creatable) {
         String name = nameOf(requested);
         if (name == null && version < FIRST_VERSION_BY_ID) {
             throw new ApiException(ErrorCode.INVALID_REQUEST, "requests can name topics by id only from version 12 on");
@@ -204,9 +187,10 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
             return failed(ErrorCode.TOPIC_AUTHORIZATION_FAILED, name, Uuid.ZERO);
         } else if (TopicNames.problemOf(name).isPresent()) {
             return failed(ErrorCode.INVALID_TOPIC_EXCEPTION, name, Uuid.ZERO);
+        } else if (mayCreate && !name.equals(MetadataLog.TOPIC)) {
+            creatable.add(name);
         }
-        boolean created = mayCreate && !name.equals(MetadataLog.TOPIC) && create.test(name);
-        return failed(created ? autoCreation.errorOfRequested(name) : image.unknownTopicError(), name, Uuid.ZERO);
+        return failed(image.unknownTopicError(), name, Uuid.ZERO);
     }
 
     private static MetadataResponseTopic failed(ErrorCode error, @Nullable String name, Uuid id) {

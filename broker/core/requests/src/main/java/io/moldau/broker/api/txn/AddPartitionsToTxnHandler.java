@@ -1,6 +1,6 @@
 package io.moldau.broker.api.txn;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.coordinator.TransactionalProducer;
 import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.broker.metadata.MetadataImage;
@@ -18,20 +18,22 @@ import io.moldau.protocol.message.AddPartitionsToTxnResponse.AddPartitionsToTxnP
 import io.moldau.protocol.message.AddPartitionsToTxnResponse.AddPartitionsToTxnResult;
 import io.moldau.protocol.message.AddPartitionsToTxnResponse.AddPartitionsToTxnTopicResult;
 import io.moldau.protocol.runtime.Gather;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * Adds partitions to transactions. Up to version 3 a producer sends it for its own transaction. In later versions a
  * partition leader sends it to verify many transactions at once (KIP-890).
  */
-public final class AddPartitionsToTxnHandler implements ApiHandler<AddPartitionsToTxnRequest> {
+public final class AddPartitionsToTxnHandler
+        implements PermittingHandler<AddPartitionsToTxnRequest, AddPartitionsToTxnHandler.Denied> {
 
     private static final int KNOWS_FENCING = 2;
     private static final int FIRST_BATCHED_VERSION = 4;
@@ -53,35 +55,43 @@ public final class AddPartitionsToTxnHandler implements ApiHandler<AddPartitions
         return ApiKey.ADD_PARTITIONS_TO_TXN;
     }
 
+    /** Whether a client is denied the whole request, or else which topics. */
+    record Denied(boolean request, Set<String> topics) {}
+
     @Override
-    public void ask(Access access, Request request, AddPartitionsToTxnRequest message) {
+    public Denied permit(Access access, Request request, AddPartitionsToTxnRequest message) {
         if (request.header().apiVersion() >= FIRST_BATCHED_VERSION) {
-            access.allows(Permission.CLUSTER_ACTION);
-        } else if (access.allows(Permission.WRITE_TRANSACTIONAL_ID, message.v3AndBelowTransactionalId())) {
-            for (AddPartitionsToTxnTopic topic : message.v3AndBelowTopics()) {
-                if (!InternalTopics.contains(topic.name())) {
-                    // A plug-in is told how many partitions of a topic the request names.
-                    access.ask(
-                            Permission.WRITE_TOPIC,
-                            Collections.nCopies(Math.max(1, topic.partitions().size()), topic.name()),
-                            name -> name);
-                }
+            return new Denied(!access.allows(Permission.CLUSTER_ACTION), Set.of());
+        } else if (!access.allows(Permission.WRITE_TRANSACTIONAL_ID, message.v3AndBelowTransactionalId())) {
+            return new Denied(true, Set.of());
+        }
+        Set<String> topics = new HashSet<>();
+        List<String> references = new ArrayList<>();
+        for (AddPartitionsToTxnTopic topic : message.v3AndBelowTopics()) {
+            if (InternalTopics.contains(topic.name())) {
+                topics.add(topic.name());
+            } else {
+                // A plug-in is told how many partitions of a topic the request names.
+                references.addAll(
+                        Collections.nCopies(Math.max(1, topic.partitions().size()), topic.name()));
             }
         }
+        topics.addAll(access.denied(Permission.WRITE_TOPIC, references, name -> name));
+        return new Denied(false, topics);
     }
 
     @Override
-    public void handle(Request request, AddPartitionsToTxnRequest message) {
+    public void handle(Request request, AddPartitionsToTxnRequest message, Denied denied) {
         int version = request.header().apiVersion();
         if (version < FIRST_BATCHED_VERSION) {
             answerProducer(
-                    request.access(),
+                    denied,
                     single(message),
                     version,
                     result -> request.respond(AddPartitionsToTxnResponse.builder()
                             .resultsByTopicV3AndBelow(result.topicResults())
                             .build()));
-        } else if (!request.access().allows(Permission.CLUSTER_ACTION)) {
+        } else if (denied.request()) {
             request.respond(AddPartitionsToTxnResponse.builder()
                     .errorCode(ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code())
                     .build());
@@ -110,23 +120,19 @@ public final class AddPartitionsToTxnHandler implements ApiHandler<AddPartitions
      * Adds all partitions or none. Partitions of internal topics join through AddOffsetsToTxn, which checks the group.
      */
     private void answerProducer(
-            Access access, AddPartitionsToTxnTransaction asked, int version, Consumer<AddPartitionsToTxnResult> reply) {
-        if (!access.allows(Permission.WRITE_TRANSACTIONAL_ID, asked.transactionalId())) {
+            Denied denied, AddPartitionsToTxnTransaction asked, int version, Consumer<AddPartitionsToTxnResult> reply) {
+        if (denied.request()) {
             reply.accept(result(asked, version, partition -> ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
             return;
         }
-        Set<String> denied = asked.topics().stream()
-                .map(AddPartitionsToTxnTopic::name)
-                .distinct()
-                .filter(topic -> InternalTopics.contains(topic) || !access.allows(Permission.WRITE_TOPIC, topic))
-                .collect(Collectors.toSet());
-        if (denied.isEmpty()) {
+
+        if (denied.topics().isEmpty()) {
             answer(asked, version, reply);
         } else {
             reply.accept(result(
                     asked,
                     version,
-                    partition -> denied.contains(partition.topic())
+                    partition -> denied.topics().contains(partition.topic())
                             ? ErrorCode.TOPIC_AUTHORIZATION_FAILED
                             : notAdded(partition)));
         }

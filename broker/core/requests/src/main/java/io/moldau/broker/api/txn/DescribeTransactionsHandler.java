@@ -1,6 +1,6 @@
 package io.moldau.broker.api.txn;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.coordinator.txn.TransactionMetadata;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
@@ -16,12 +16,13 @@ import io.moldau.protocol.runtime.Gather;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Describes transactional ids. */
-public final class DescribeTransactionsHandler implements ApiHandler<DescribeTransactionsRequest> {
+public final class DescribeTransactionsHandler implements PermittingHandler<DescribeTransactionsRequest, Set<String>> {
 
     private final TransactionCalls calls;
 
@@ -35,24 +36,24 @@ public final class DescribeTransactionsHandler implements ApiHandler<DescribeTra
     }
 
     @Override
-    public void ask(Access access, Request request, DescribeTransactionsRequest message) {
-        access.ask(Permission.DESCRIBE_TRANSACTIONAL_ID, message.transactionalIds(), id -> id);
+    public Set<String> permit(Access access, Request request, DescribeTransactionsRequest message) {
+        return access.denied(Permission.DESCRIBE_TRANSACTIONAL_ID, message.transactionalIds(), id -> id);
     }
 
     @Override
-    public void handle(Request request, DescribeTransactionsRequest message) {
+    public void handle(Request request, DescribeTransactionsRequest message, Set<String> denied) {
         Gather.<String, TransactionState>each(
                 request.loop(),
                 // An answer may be a thousand times as long as the id, so a repeated id gets only one.
                 message.transactionalIds().stream().distinct().toList(),
-                (id, reply) -> describe(request, id, reply),
+                (id, reply) -> describe(request, denied, id, reply),
                 states -> request.respond(DescribeTransactionsResponse.builder()
                         .transactionStates(states)
                         .build()));
     }
 
-    private void describe(Request request, String id, Consumer<TransactionState> reply) {
-        if (!request.access().allows(Permission.DESCRIBE_TRANSACTIONAL_ID, id)) {
+    private void describe(Request request, Set<String> denied, String id, Consumer<TransactionState> reply) {
+        if (denied.contains(id)) {
             reply.accept(failed(id, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
             return;
         }

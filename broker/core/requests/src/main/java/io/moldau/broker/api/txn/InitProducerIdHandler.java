@@ -1,6 +1,6 @@
 package io.moldau.broker.api.txn;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.coordinator.TransactionalProducer;
 import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.metadata.ProducerIds;
@@ -13,13 +13,14 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.InitProducerIdRequest;
 import io.moldau.protocol.message.InitProducerIdResponse;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
  * Gives producers their id and epoch: a transactional producer gets them from its coordinator, any other a new id with
  * epoch 0 from any broker.
  */
-public final class InitProducerIdHandler implements ApiHandler<InitProducerIdRequest> {
+public final class InitProducerIdHandler implements PermittingHandler<InitProducerIdRequest, Optional<String>> {
 
     private static final int KNOWS_FENCING = 4;
 
@@ -45,19 +46,19 @@ public final class InitProducerIdHandler implements ApiHandler<InitProducerIdReq
     }
 
     @Override
-    public void ask(Access access, Request request, InitProducerIdRequest message) {
+    public Optional<String> permit(Access access, Request request, InitProducerIdRequest message) {
         String transactionalId = message.transactionalId();
         if (transactionalId != null) {
             access.require(Permission.WRITE_TRANSACTIONAL_ID, transactionalId);
         } else if (!access.allowsQuietly(Permission.IDEMPOTENT_WRITE) && !access.allowsAny(Permission.WRITE_TOPIC)) {
             throw new ApiException(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
         }
+        return Optional.ofNullable(transactionalId);
     }
 
     @Override
-    public void handle(Request request, InitProducerIdRequest message) {
-        String transactionalId = message.transactionalId();
-        ask(request.access(), request, message);
+    public void handle(Request request, InitProducerIdRequest message, Optional<String> allowedId) {
+        String transactionalId = allowedId.orElse(null);
         if ((message.producerId() == NONE) != (message.producerEpoch() == NONE)) {
             throw new ApiException(ErrorCode.INVALID_REQUEST);
         }

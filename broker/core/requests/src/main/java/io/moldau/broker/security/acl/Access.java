@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -130,11 +131,6 @@ public final class Access {
         return open != null;
     }
 
-    /** Asks for a permission on the resources of {@code items}; within {@link #whenDecided}. */
-    public <T> void ask(Permission permission, Collection<T> items, Function<T, String> name) {
-        items.forEach(item -> allows(permission, name.apply(item)));
-    }
-
     /** Whether a plug-in has thrown, or has not answered in time, so that a denial may be none of its decisions. */
     public boolean hasFailed() {
         return answers != null && answers.hasFailed();
@@ -205,15 +201,15 @@ public final class Access {
         }
     }
 
-    /** The resource names in {@code items} on which the client lacks a permission; each is decided once. */
+    /** The resource names in {@code items} on which the client lacks a permission. Each is decided once, and a plug-in learns how often it occurs. */
     public <T> Set<String> denied(Permission permission, Collection<T> items, Function<T, String> name) {
-        return !isRestricted()
-                ? Set.of()
-                : items.stream()
-                        .map(name)
-                        .distinct()
-                        .filter(each -> !allows(permission, each))
-                        .collect(Collectors.toSet());
+        if (!isRestricted()) {
+            return Set.of();
+        }
+        Stream<String> names = items.stream().map(name);
+        return (isAsking() ? names : names.distinct())
+                .filter(each -> !allows(permission, each))
+                .collect(Collectors.toSet());
     }
 
     /** Whether the client has a permission on at least one resource (KIP-679). */

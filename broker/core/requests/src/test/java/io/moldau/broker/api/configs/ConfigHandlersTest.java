@@ -94,7 +94,7 @@ class ConfigHandlersTest {
         IncrementalAlterConfigsHandler handler = new IncrementalAlterConfigsHandler(broker.changes, loggers);
         IncrementalAlterConfigsResponse response = broker.answer(respond -> handler.answer(
                 Principal.ANONYMOUS,
-                Access.UNRESTRICTED,
+                Map.of(),
                 () -> {},
                 IncrementalAlterConfigsRequest.builder()
                         .resources(List.of(AlterConfigsResource.builder()
@@ -228,7 +228,7 @@ class ConfigHandlersTest {
         IncrementalAlterConfigsHandler handler = new IncrementalAlterConfigsHandler(broker.changes, loggers);
         IncrementalAlterConfigsResponse response = broker.answer(respond -> handler.answer(
                 Principal.ANONYMOUS,
-                Access.UNRESTRICTED,
+                Map.of(),
                 () -> {},
                 IncrementalAlterConfigsRequest.builder().resources(resources).build(),
                 respond));
@@ -242,7 +242,7 @@ class ConfigHandlersTest {
         AlterConfigsHandler handler = new AlterConfigsHandler(broker.changes);
         AlterConfigsResponse response = broker.answer(respond -> handler.answer(
                 Principal.ANONYMOUS,
-                Access.UNRESTRICTED,
+                Map.of(),
                 () -> {},
                 AlterConfigsRequest.builder()
                         .resources(List.of(AlterConfigsRequest.AlterConfigsResource.builder()
@@ -425,7 +425,7 @@ class ConfigHandlersTest {
         AlterConfigsHandler handler = new AlterConfigsHandler(broker.changes);
         AlterConfigsResponse response = broker.answer(respond -> handler.answer(
                 Principal.ANONYMOUS,
-                Access.UNRESTRICTED,
+                Map.of(),
                 () -> {},
                 AlterConfigsRequest.builder()
                         .resources(List.of(AlterConfigsRequest.AlterConfigsResource.builder()

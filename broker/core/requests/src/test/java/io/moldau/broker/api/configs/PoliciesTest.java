@@ -16,7 +16,6 @@ import io.moldau.broker.api.topics.TopicPolicy;
 import io.moldau.broker.api.topics.TopicWriter;
 import io.moldau.broker.plugin.HeldCalls;
 import io.moldau.broker.quota.RequestQuotas;
-import io.moldau.broker.security.acl.Access;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
@@ -28,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -67,7 +67,7 @@ class PoliciesTest {
         new CreateTopicsHandler(broker.controller, broker.currentConfig, broker.metadata, topics)
                 .answer(
                         client,
-                        Access.UNRESTRICTED,
+                        new CreateTopicsHandler.Denied(Set.of(), Set.of()),
                         RequestQuotas.NONE,
                         request,
                         response -> response.topics().forEach(topic -> errors.add(ErrorCode.of(topic.errorCode()))));

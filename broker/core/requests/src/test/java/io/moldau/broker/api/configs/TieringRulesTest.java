@@ -6,7 +6,6 @@ import io.moldau.broker.api.OneBroker;
 import io.moldau.broker.api.topics.CreateTopicsHandler;
 import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.quota.RequestQuotas;
-import io.moldau.broker.security.acl.Access;
 import io.moldau.config.Endpoint;
 import io.moldau.config.Feature;
 import io.moldau.config.RemoteConfig;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -66,8 +66,12 @@ class TieringRulesTest {
                         .build()))
                 .build();
         var handler = new CreateTopicsHandler(broker.controller, broker.currentConfig, broker.metadata, null, rules);
-        CreateTopicsResponse response = broker.answer(respond ->
-                handler.answer(Principal.ANONYMOUS, Access.UNRESTRICTED, RequestQuotas.NONE, request, respond));
+        CreateTopicsResponse response = broker.answer(respond -> handler.answer(
+                Principal.ANONYMOUS,
+                new CreateTopicsHandler.Denied(Set.of(), Set.of()),
+                RequestQuotas.NONE,
+                request,
+                respond));
         return Objects.requireNonNullElse(response.topics().get(0).errorMessage(), "");
     }
 

@@ -34,6 +34,7 @@ import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class TopicHandlersTest {
@@ -48,7 +49,7 @@ class TopicHandlersTest {
         CreateTopicsHandler handler = new CreateTopicsHandler(at.controller, at.currentConfig, at.metadata);
         CreateTopicsResponse response = at.answer(respond -> handler.answer(
                 Principal.ANONYMOUS,
-                Access.UNRESTRICTED,
+                new CreateTopicsHandler.Denied(Set.of(), Set.of()),
                 RequestQuotas.NONE,
                 CreateTopicsRequest.builder()
                         .topics(List.of(topics))
@@ -68,14 +69,8 @@ class TopicHandlersTest {
     private MetadataResponse metadata(OneBroker at, int version, MetadataRequest request) {
         AutoCreation autoCreation =
                 new AutoCreation(at.config.topicCreation(), at.controller, at.forwarder, at.metadata::image);
-        MetadataResponse response = new MetadataHandler(at.metadata, "cluster", autoCreation)
-                .answer(
-                        Principal.ANONYMOUS,
-                        Access.UNRESTRICTED,
-                        RequestQuotas.NONE,
-                        request,
-                        version,
-                        OneBroker.LISTENER);
+        MetadataResponse response =
+                answer(new MetadataHandler(at.metadata, "cluster", autoCreation), request, version, OneBroker.LISTENER);
         at.scheduler.runReady();
         assertThat(response.size(version)).isPositive();
         return response;
@@ -113,8 +108,7 @@ class TopicHandlersTest {
                 .topics(List.of(MetadataRequestTopic.builder().name("t").build()))
                 .allowAutoTopicCreation(true)
                 .build();
-        MetadataResponse response = untold.answer(
-                Principal.ANONYMOUS, Access.UNRESTRICTED, RequestQuotas.NONE, request, 12, OneBroker.LISTENER);
+        MetadataResponse response = answer(untold, request, 12, OneBroker.LISTENER);
         assertThat(error(response.topics().get(0).errorCode())).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE);
         broker.scheduler.runReady();
         assertThat(broker.metadata.image().topics()).isEmpty();
@@ -231,7 +225,7 @@ class TopicHandlersTest {
         CreateTopicsRequest.Builder request = CreateTopicsRequest.builder().timeoutMs(500);
         handler.answer(
                 Principal.ANONYMOUS,
-                Access.UNRESTRICTED,
+                new CreateTopicsHandler.Denied(Set.of(), Set.of()),
                 RequestQuotas.NONE,
                 request.topics(List.of(topic("t").build())).build(),
                 answers::add);
@@ -243,7 +237,7 @@ class TopicHandlersTest {
         broker.holdBack = true;
         handler.answer(
                 Principal.ANONYMOUS,
-                Access.UNRESTRICTED,
+                new CreateTopicsHandler.Denied(Set.of(), Set.of()),
                 RequestQuotas.NONE,
                 request.topics(List.of(topic("u").build())).build(),
                 answers::add);
@@ -275,7 +269,11 @@ class TopicHandlersTest {
             }
             request.topicNames(names);
         }
-        handler.answer(Access.UNRESTRICTED, RequestQuotas.NONE, request.build(), version, answers::add);
+        handler.answer(
+                handler.targets(Access.UNRESTRICTED, request.build(), version),
+                RequestQuotas.NONE,
+                request.build().timeoutMs(),
+                answers::add);
         broker.scheduler.advance(Math.max(0, timeoutMs));
         assertThat(answers).hasSize(1);
         assertThat(answers.get(0).size(version)).isPositive();
@@ -356,10 +354,9 @@ class TopicHandlersTest {
         List<ErrorCode> errors = new ArrayList<>();
         for (int version = 2; version <= 3; version++) {
             handler.answer(
-                    Access.UNRESTRICTED,
+                    handler.targets(Access.UNRESTRICTED, request, version),
                     RequestQuotas.NONE,
-                    request,
-                    version,
+                    request.timeoutMs(),
                     response -> errors.add(error(response.responses().get(0).errorCode())));
         }
         assertThat(errors).containsExactly(ErrorCode.INVALID_REQUEST, ErrorCode.TOPIC_DELETION_DISABLED);
@@ -385,7 +382,7 @@ class TopicHandlersTest {
         create(broker, false, topic("t").build());
         CreatePartitionsHandler handler = new CreatePartitionsHandler(broker.controller, broker.metadata);
         CreatePartitionsResponse response = broker.answer(respond -> handler.answer(
-                Access.UNRESTRICTED,
+                Set.of(),
                 RequestQuotas.NONE,
                 CreatePartitionsRequest.builder()
                         .topics(List.of(
@@ -419,7 +416,7 @@ class TopicHandlersTest {
                 .build();
 
         CreatePartitionsResponse response =
-                broker.answer(respond -> handler.answer(Access.UNRESTRICTED, RequestQuotas.NONE, request, respond));
+                broker.answer(respond -> handler.answer(Set.of(), RequestQuotas.NONE, request, respond));
 
         assertThat(response.results().stream().map(r -> r.name() + " " + error(r.errorCode())))
                 .containsExactly(
@@ -469,9 +466,7 @@ class TopicHandlersTest {
                 "cluster",
                 new AutoCreation(
                         broker.config.topicCreation(), broker.controller, broker.forwarder, broker.metadata::image));
-        assertThatThrownBy(() -> handler.answer(
-                        Principal.ANONYMOUS, Access.UNRESTRICTED, RequestQuotas.NONE, byId, 10, OneBroker.LISTENER))
-                .isInstanceOf(ApiException.class);
+        assertThatThrownBy(() -> answer(handler, byId, 10, OneBroker.LISTENER)).isInstanceOf(ApiException.class);
         assertThat(handler.failure(byId, new ApiException(ErrorCode.INVALID_REQUEST))
                         .size(10))
                 .isPositive();
@@ -516,24 +511,25 @@ class TopicHandlersTest {
         AutoCreation autoCreation = new AutoCreation(
                 broker.config.topicCreation(), broker.controller, broker.forwarder, broker.metadata::image);
         MetadataHandler handler = new MetadataHandler(broker.metadata, "cluster", autoCreation);
-        MetadataResponse response = handler.answer(
-                Principal.ANONYMOUS, Access.UNRESTRICTED, RequestQuotas.NONE, asking("t"), 9, "INTERNAL");
+        MetadataResponse response = answer(handler, asking("t"), 9, "INTERNAL");
         assertThat(response.brokers()).isEmpty();
         assertThat(response.topics().get(0).partitions().get(0).leaderId()).isEqualTo(-1);
         assertThat(response.topics().get(0).partitions().get(0).errorCode())
                 .isEqualTo(ErrorCode.LISTENER_NOT_FOUND.code());
-        assertThat(handler.answer(
-                                Principal.ANONYMOUS,
-                                Access.UNRESTRICTED,
-                                RequestQuotas.NONE,
-                                asking("t"),
-                                5,
-                                "INTERNAL")
+        assertThat(answer(handler, asking("t"), 5, "INTERNAL")
                         .topics()
                         .get(0)
                         .partitions()
                         .get(0)
                         .errorCode())
                 .isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE.code());
+    }
+
+    private static MetadataResponse answer(
+            MetadataHandler handler, MetadataRequest request, int version, String listener) {
+        return handler.complete(
+                handler.draft(Access.UNRESTRICTED, request, version, listener),
+                Principal.ANONYMOUS,
+                RequestQuotas.NONE);
     }
 }

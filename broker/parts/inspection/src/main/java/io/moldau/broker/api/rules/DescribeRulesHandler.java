@@ -1,6 +1,6 @@
 package io.moldau.broker.api.rules;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.inspect.rules.RuleReport;
 import io.moldau.broker.inspect.rules.Rules;
 import io.moldau.broker.inspect.rules.datalog.Declaration;
@@ -21,7 +21,7 @@ import java.util.List;
 
 /** Describes the rule files, the derived relations and the violations of invariants. Texts and violations may name any
  * topic or group, so a client without Alter on the cluster gets only names and counts. An API of Moldau's own. */
-public record DescribeRulesHandler(Rules rules) implements ApiHandler<DescribeRulesRequest> {
+public record DescribeRulesHandler(Rules rules) implements PermittingHandler<DescribeRulesRequest, Boolean> {
     /** For each invariant; a query lists all. */
     private static final int MAX_VIOLATIONS = 20;
 
@@ -31,13 +31,13 @@ public record DescribeRulesHandler(Rules rules) implements ApiHandler<DescribeRu
     }
 
     @Override
-    public void ask(Access access, Request request, DescribeRulesRequest message) {
-        access.allowsQuietly(Permission.ALTER_CLUSTER);
+    public Boolean permit(Access access, Request request, DescribeRulesRequest message) {
+        return access.allowsQuietly(Permission.ALTER_CLUSTER);
     }
 
     @Override
-    public void handle(Request request, DescribeRulesRequest message) {
-        boolean seesAll = request.access().allowsQuietly(Permission.ALTER_CLUSTER);
+    public void handle(Request request, DescribeRulesRequest message, Boolean seesAll) {
+
         RuleReport report = rules.report();
         List<RuleFile> files = new ArrayList<>();
         List<DerivedRelation> relations = new ArrayList<>();

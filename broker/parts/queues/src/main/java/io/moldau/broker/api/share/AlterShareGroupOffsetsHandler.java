@@ -1,6 +1,6 @@
 package io.moldau.broker.api.share;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.api.group.GroupCalls;
 import io.moldau.broker.coordinator.group.share.ShareGroupPorts;
 import io.moldau.broker.coordinator.group.share.ShareGroups;
@@ -30,7 +30,8 @@ import java.util.Map;
 import java.util.Set;
 
 /** Resets the start offsets of a share group without members (KIP-932). Stateless. */
-public final class AlterShareGroupOffsetsHandler implements ApiHandler<AlterShareGroupOffsetsRequest> {
+public final class AlterShareGroupOffsetsHandler
+        implements PermittingHandler<AlterShareGroupOffsetsRequest, Set<String>> {
     private final GroupCalls calls;
     private final ShareGroupPorts ports;
 
@@ -45,19 +46,15 @@ public final class AlterShareGroupOffsetsHandler implements ApiHandler<AlterShar
     }
 
     @Override
-    public void ask(Access access, Request request, AlterShareGroupOffsetsRequest message) {
-        denied(access, message);
-    }
-
-    private Set<String> denied(Access access, AlterShareGroupOffsetsRequest message) {
+    public Set<String> permit(Access access, Request request, AlterShareGroupOffsetsRequest message) {
         ports.requireOn();
         access.require(Permission.READ_GROUP, message.groupId());
         return access.denied(Permission.READ_TOPIC, message.topics(), AlterShareGroupOffsetsRequestTopic::topicName);
     }
 
     @Override
-    public void handle(Request request, AlterShareGroupOffsetsRequest message) {
-        Set<String> denied = denied(request.access(), message);
+    public void handle(Request request, AlterShareGroupOffsetsRequest message, Set<String> denied) {
+
         MetadataImage image = ports.completeImage();
         // Of a partition that is named twice, the last offset counts.
         Map<TopicPartition, Reset> resets = new LinkedHashMap<>();

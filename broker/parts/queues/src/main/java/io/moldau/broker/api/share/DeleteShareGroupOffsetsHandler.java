@@ -1,6 +1,6 @@
 package io.moldau.broker.api.share;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.api.group.GroupCalls;
 import io.moldau.broker.coordinator.group.share.ShareGroupPorts;
 import io.moldau.broker.coordinator.group.share.ShareGroups;
@@ -25,7 +25,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Deletes what a share group without members knows of topics (KIP-932). Stateless. */
-public final class DeleteShareGroupOffsetsHandler implements ApiHandler<DeleteShareGroupOffsetsRequest> {
+public final class DeleteShareGroupOffsetsHandler
+        implements PermittingHandler<DeleteShareGroupOffsetsRequest, Set<String>> {
     private final GroupCalls calls;
     private final ShareGroupPorts ports;
 
@@ -40,19 +41,15 @@ public final class DeleteShareGroupOffsetsHandler implements ApiHandler<DeleteSh
     }
 
     @Override
-    public void ask(Access access, Request request, DeleteShareGroupOffsetsRequest message) {
-        denied(access, message);
-    }
-
-    private Set<String> denied(Access access, DeleteShareGroupOffsetsRequest message) {
+    public Set<String> permit(Access access, Request request, DeleteShareGroupOffsetsRequest message) {
         ports.requireOn();
         access.require(Permission.DELETE_GROUP, message.groupId());
         return access.denied(Permission.READ_TOPIC, message.topics(), DeleteShareGroupOffsetsRequestTopic::topicName);
     }
 
     @Override
-    public void handle(Request request, DeleteShareGroupOffsetsRequest message) {
-        Set<String> denied = denied(request.access(), message);
+    public void handle(Request request, DeleteShareGroupOffsetsRequest message, Set<String> denied) {
+
         MetadataImage image = ports.completeImage();
         Map<String, Uuid> ids = new HashMap<>();
         for (DeleteShareGroupOffsetsRequestTopic topic : message.topics()) {

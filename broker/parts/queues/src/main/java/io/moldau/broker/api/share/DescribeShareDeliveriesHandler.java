@@ -1,6 +1,6 @@
 package io.moldau.broker.api.share;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
@@ -22,23 +22,24 @@ import java.util.Locale;
  * for its command line.
  */
 public record DescribeShareDeliveriesHandler(List<ShareShard> shards, Clock clock)
-        implements ApiHandler<DescribeShareDeliveriesRequest> {
+        implements PermittingHandler<DescribeShareDeliveriesRequest, String> {
     @Override
     public ApiKey api() {
         return ApiKey.DESCRIBE_SHARE_DELIVERIES;
     }
 
     @Override
-    public void ask(Access access, Request request, DescribeShareDeliveriesRequest message) {
-        access.ask(Permission.DESCRIBE_GROUP, List.of(message.groupId()), group -> group);
+    public String permit(Access access, Request request, DescribeShareDeliveriesRequest message) {
+        access.require(Permission.DESCRIBE_GROUP, message.groupId());
+        return message.groupId();
     }
 
     @Override
-    public void handle(Request request, DescribeShareDeliveriesRequest message) {
-        request.access().require(Permission.DESCRIBE_GROUP, message.groupId());
+    public void handle(Request request, DescribeShareDeliveriesRequest message, String group) {
+
         ShareStatus.gather(
                 shards,
-                message.groupId()::equals,
+                group::equals,
                 request.loop(),
                 all -> request.respondWith(decided -> DescribeShareDeliveriesResponse.builder()
                         .partitions(all.stream()

@@ -1,6 +1,6 @@
 package io.moldau.broker.api.share;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.api.group.GroupCalls;
 import io.moldau.broker.coordinator.group.record.StoredShareState;
 import io.moldau.broker.coordinator.group.share.ShareGroupPorts;
@@ -40,7 +40,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the start offsets of share groups (KIP-932), and from version 1 on their lag (KIP-1226). Stateless. */
-public final class DescribeShareGroupOffsetsHandler implements ApiHandler<DescribeShareGroupOffsetsRequest> {
+public final class DescribeShareGroupOffsetsHandler
+        implements PermittingHandler<DescribeShareGroupOffsetsRequest, Set<String>> {
     private static final int LAG_SINCE = 1;
     private static final long UNKNOWN = -1;
 
@@ -67,21 +68,21 @@ public final class DescribeShareGroupOffsetsHandler implements ApiHandler<Descri
     }
 
     @Override
-    public void ask(Access access, Request request, DescribeShareGroupOffsetsRequest message) {
+    public Set<String> permit(Access access, Request request, DescribeShareGroupOffsetsRequest message) {
         ports.requireOn();
-        access.ask(Permission.DESCRIBE_GROUP, message.groups(), DescribeShareGroupOffsetsRequestGroup::groupId);
+        return access.denied(
+                Permission.DESCRIBE_GROUP, message.groups(), DescribeShareGroupOffsetsRequestGroup::groupId);
     }
 
     @Override
-    public void handle(Request request, DescribeShareGroupOffsetsRequest message) {
-        ports.requireOn();
+    public void handle(Request request, DescribeShareGroupOffsetsRequest message, Set<String> denied) {
         MetadataImage image = ports.completeImage();
         boolean withLag = request.header().apiVersion() >= LAG_SINCE;
         Gather.<DescribeShareGroupOffsetsRequestGroup, Found>each(
                 request.loop(),
                 // A group named twice is described once: its description may be a thousand times as long as its name.
                 message.groups().stream().distinct().toList(),
-                (asked, found) -> find(request.access(), asked, image, withLag, found),
+                (asked, found) -> find(denied, asked, image, withLag, found),
                 all -> request.respondWith(access -> DescribeShareGroupOffsetsResponse.builder()
                         .groups(all.stream()
                                 .map(found -> group(access, found, image))
@@ -90,7 +91,7 @@ public final class DescribeShareGroupOffsetsHandler implements ApiHandler<Descri
     }
 
     private void find(
-            Access access,
+            Set<String> denied,
             DescribeShareGroupOffsetsRequestGroup asked,
             MetadataImage image,
             boolean withLag,
@@ -111,8 +112,7 @@ public final class DescribeShareGroupOffsetsHandler implements ApiHandler<Descri
                     offsets -> done.accept(new Found(asked, ErrorCode.NONE, states, offsets)));
         };
         calls.callIfAllowed(
-                access,
-                Permission.DESCRIBE_GROUP,
+                denied,
                 asked.groupId(),
                 shard -> ShareGroups.of(shard).offsets().describe(asked.groupId(), onStates),
                 refused);

@@ -1,6 +1,6 @@
 package io.moldau.broker.api.share;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.protocol.api.ApiException;
@@ -19,9 +19,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** Handles ShareAcknowledge. It does not wait for a fetch of its session, except to close it. */
-public final class ShareAcknowledgeHandler implements ApiHandler<ShareAcknowledgeRequest> {
+public final class ShareAcknowledgeHandler implements PermittingHandler<ShareAcknowledgeRequest, ShareMember> {
     private final DeliveryPorts ports;
 
     public ShareAcknowledgeHandler(DeliveryPorts ports) {
@@ -39,34 +40,31 @@ public final class ShareAcknowledgeHandler implements ApiHandler<ShareAcknowledg
     }
 
     @Override
-    public void ask(Access access, Request request, ShareAcknowledgeRequest body) {
-        ports.admit(access, body.groupId(), body.memberId());
+    public ShareMember permit(Access access, Request request, ShareAcknowledgeRequest body) {
+        return ports.admit(access, body.groupId(), body.memberId());
     }
 
     @Override
-    public void handle(Request request, ShareAcknowledgeRequest body) {
-        ShareMember member = ports.admit(request.access(), body.groupId(), body.memberId());
+    public void handle(Request request, ShareAcknowledgeRequest body, ShareMember member) {
+
         if (body.shareSessionEpoch() == ShareSession.OPENING) {
             throw new ApiException(ErrorCode.INVALID_SHARE_SESSION_EPOCH, "only a fetch can open a share session");
         }
         ShareSession session = ports.sessions().require(member);
         AcknowledgeOperation operation = operationOf(body);
         Loop loop = request.on(session.loop);
+        Consumer<Map<TopicIdPartition, AcknowledgeOperation.Result>> finish = results -> {
+            Runnable respond = () -> request.respond(response(request, member, results));
+            if (body.shareSessionEpoch() == ShareSession.FINAL) {
+                session.close(() -> loop.run(respond));
+            } else {
+                respond.run();
+            }
+        };
+        Consumer<ReadableTopics> acknowledge = topics -> operation.run(request, loop, member, topics, ports, finish);
         loop.run(() -> {
             session.admit(body.shareSessionEpoch());
-            ReadableTopics.decide(
-                    request,
-                    loop,
-                    ports.image().get(),
-                    operation::partitions,
-                    topics -> operation.run(request, loop, member, topics, ports, results -> {
-                        Runnable respond = () -> request.respond(response(request, member, results));
-                        if (body.shareSessionEpoch() == ShareSession.FINAL) {
-                            session.close(() -> loop.run(respond));
-                        } else {
-                            respond.run();
-                        }
-                    }));
+            ReadableTopics.decide(request, loop, ports.image().get(), operation::partitions, acknowledge);
         });
         request.parked();
     }

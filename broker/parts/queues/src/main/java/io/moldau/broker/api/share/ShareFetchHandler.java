@@ -1,6 +1,6 @@
 package io.moldau.broker.api.share;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.protocol.api.ApiException;
@@ -11,7 +11,7 @@ import io.moldau.protocol.message.ShareFetchRequest;
 import io.moldau.protocol.message.ShareFetchResponse;
 
 /** Handles ShareFetch: checks the request, finds its session, and leaves the rest to a {@link ShareFetchCall}. */
-public final class ShareFetchHandler implements ApiHandler<ShareFetchRequest> {
+public final class ShareFetchHandler implements PermittingHandler<ShareFetchRequest, ShareMember> {
     private final DeliveryPorts ports;
     private final int maxBytes;
 
@@ -32,13 +32,13 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequest> {
     }
 
     @Override
-    public void ask(Access access, Request request, ShareFetchRequest body) {
-        ports.admit(access, body.groupId(), body.memberId());
+    public ShareMember permit(Access access, Request request, ShareFetchRequest body) {
+        return ports.admit(access, body.groupId(), body.memberId());
     }
 
     @Override
-    public void handle(Request request, ShareFetchRequest body) {
-        ShareMember member = ports.admit(request.access(), body.groupId(), body.memberId());
+    public void handle(Request request, ShareFetchRequest body, ShareMember member) {
+
         if (body.isRenewAck() && (body.maxBytes() | body.minBytes() | body.maxRecords() | body.maxWaitMs()) != 0) {
             throw new ApiException(
                     ErrorCode.INVALID_REQUEST, "with isRenewAck, maxBytes, minBytes, maxRecords and maxWaitMs are 0");

@@ -1,6 +1,6 @@
 package io.moldau.broker.api.share;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.api.group.GroupCalls;
 import io.moldau.broker.coordinator.group.share.ShareGroupPorts;
 import io.moldau.broker.coordinator.group.share.ShareGroups;
@@ -18,10 +18,11 @@ import io.moldau.protocol.message.ShareGroupDescribeResponse.TopicPartitions;
 import io.moldau.protocol.runtime.Gather;
 import io.moldau.protocol.security.acl.ResourceType;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Describes share groups (KIP-932) with their members. */
-public final class ShareGroupDescribeHandler implements ApiHandler<ShareGroupDescribeRequest> {
+public final class ShareGroupDescribeHandler implements PermittingHandler<ShareGroupDescribeRequest, Set<String>> {
     private final GroupCalls calls;
     private final ShareGroupPorts shares;
 
@@ -41,20 +42,19 @@ public final class ShareGroupDescribeHandler implements ApiHandler<ShareGroupDes
     }
 
     @Override
-    public void ask(Access access, Request request, ShareGroupDescribeRequest message) {
+    public Set<String> permit(Access access, Request request, ShareGroupDescribeRequest message) {
         shares.requireOn();
-        access.ask(Permission.DESCRIBE_GROUP, message.groupIds(), group -> group);
+        return access.denied(Permission.DESCRIBE_GROUP, message.groupIds(), group -> group);
     }
 
     @Override
-    public void handle(Request request, ShareGroupDescribeRequest message) {
-        shares.requireOn();
-        Access access = request.access();
+    public void handle(Request request, ShareGroupDescribeRequest message, Set<String> denied) {
+
         Gather.<String, DescribedGroup>each(
                 request.loop(),
                 // A group named twice is described once: its description may be a thousand times as long as its name.
                 message.groupIds().stream().distinct().toList(),
-                (group, answer) -> describe(access, group, answer),
+                (group, answer) -> describe(denied, group, answer),
                 groups -> request.respondWith(decided -> ShareGroupDescribeResponse.builder()
                         .groups(groups.stream()
                                 .map(group -> visible(decided, group, message.includeAuthorizedOperations()))
@@ -62,8 +62,8 @@ public final class ShareGroupDescribeHandler implements ApiHandler<ShareGroupDes
                         .build()));
     }
 
-    private void describe(Access access, String groupId, Consumer<DescribedGroup> answer) {
-        if (!access.allows(Permission.DESCRIBE_GROUP, groupId)) {
+    private void describe(Set<String> denied, String groupId, Consumer<DescribedGroup> answer) {
+        if (denied.contains(groupId)) {
             answer.accept(ShareGroups.refusal(groupId, ErrorCode.GROUP_AUTHORIZATION_FAILED, null));
             return;
         }
@@ -77,11 +77,12 @@ public final class ShareGroupDescribeHandler implements ApiHandler<ShareGroupDes
         if (group.errorCode() != ErrorCode.NONE.code()) {
             return group;
         }
-        List<TopicPartitions> topics = group.members().stream()
+        List<String> topics = group.members().stream()
                 .flatMap(member -> member.assignment().topicPartitions().stream())
+                .map(TopicPartitions::topicName)
+                .distinct()
                 .toList();
-        if (!access.denied(Permission.DESCRIBE_TOPIC, topics, TopicPartitions::topicName)
-                .isEmpty()) {
+        if (!access.denied(Permission.DESCRIBE_TOPIC, topics, topic -> topic).isEmpty()) {
             return ShareGroups.refusal(
                     group.groupId(),
                     ErrorCode.TOPIC_AUTHORIZATION_FAILED,

@@ -1,6 +1,6 @@
 package io.moldau.broker.api.share;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.api.group.GroupCalls;
 import io.moldau.broker.coordinator.group.share.ShareGroupPorts;
 import io.moldau.broker.coordinator.group.share.ShareGroups;
@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /** Passes the heartbeats of the members of share groups to their coordinator (KIP-932). */
-public final class ShareGroupHeartbeatHandler implements ApiHandler<ShareGroupHeartbeatRequest> {
+public final class ShareGroupHeartbeatHandler implements PermittingHandler<ShareGroupHeartbeatRequest, String> {
     /** The length of a UUID with dashes; Kafka's limit. */
     private static final int MAX_MEMBER_ID_LENGTH = 36;
 
@@ -40,7 +40,7 @@ public final class ShareGroupHeartbeatHandler implements ApiHandler<ShareGroupHe
     }
 
     @Override
-    public void ask(Access access, Request request, ShareGroupHeartbeatRequest message) {
+    public String permit(Access access, Request request, ShareGroupHeartbeatRequest message) {
         shares.requireOn();
         access.require(Permission.READ_GROUP, message.groupId());
         if (message.memberId().isEmpty() || message.memberId().length() > MAX_MEMBER_ID_LENGTH) {
@@ -53,16 +53,17 @@ public final class ShareGroupHeartbeatHandler implements ApiHandler<ShareGroupHe
                         .isEmpty()) {
             throw new ApiException(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
         }
+        return message.groupId();
     }
 
     @Override
-    public void handle(Request request, ShareGroupHeartbeatRequest message) {
-        ask(request.access(), request, message);
+    public void handle(Request request, ShareGroupHeartbeatRequest message, String group) {
+
         BooleanSupplier hasEnded = request.connectionEnded();
         ShareHeartbeat call = new ShareHeartbeat(message, GroupCalls.caller(request), () -> !hasEnded.getAsBoolean());
         call.check();
         calls.call(
-                message.groupId(),
+                group,
                 shard -> ShareGroups.of(shard).heartbeat(call, request::respond),
                 error -> request.respond(ShareHeartbeat.refusal(error, null)));
     }

@@ -1,6 +1,6 @@
 package io.moldau.broker.api.tier;
 
-import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.api.records.PartitionCalls;
 import io.moldau.broker.api.records.PartitionCalls.Call;
 import io.moldau.broker.log.Log;
@@ -28,7 +28,7 @@ import java.util.Set;
  * Answers DescribeRetention: why each segment of a partition is still on disk or in the bucket, and when it goes. Any
  * replica can answer. An API of Moldau's own, for its command line. Stateless.
  */
-public final class DescribeRetentionHandler implements ApiHandler<DescribeRetentionRequest> {
+public final class DescribeRetentionHandler implements PermittingHandler<DescribeRetentionRequest, Set<String>> {
 
     private final Partitions partitions;
     private final Clock clock;
@@ -44,19 +44,19 @@ public final class DescribeRetentionHandler implements ApiHandler<DescribeRetent
     }
 
     @Override
-    public void ask(Access access, Request request, DescribeRetentionRequest body) {
-        access.ask(Permission.DESCRIBE_TOPIC, body.topics(), RetentionTopic::name);
+    public Set<String> permit(Access access, Request request, DescribeRetentionRequest body) {
+        return access.denied(Permission.DESCRIBE_TOPIC, body.topics(), RetentionTopic::name);
     }
 
     @Override
-    public void handle(Request request, DescribeRetentionRequest body) {
+    public void handle(Request request, DescribeRetentionRequest body, Set<String> denied) {
         List<Call<Asked>> calls = new ArrayList<>();
         for (RetentionTopic topic : body.topics()) {
             for (int partition : topic.partitions()) {
                 calls.add(new Call<>(new TopicPartition(topic.name(), partition), new Asked(partition)));
             }
         }
-        Set<String> denied = request.access().denied(Permission.DESCRIBE_TOPIC, body.topics(), RetentionTopic::name);
+
         new PartitionCalls<Asked, RetentionPartitionResult>(
                         denied,
                         (partition, asked) -> result(partition.log(), asked, body.tiersOnly()),
