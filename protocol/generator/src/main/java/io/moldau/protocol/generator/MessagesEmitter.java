@@ -2,7 +2,7 @@ package io.moldau.protocol.generator;
 
 import java.util.List;
 
-/** Prints the class that reads any request or response by its API. */
+/** Prints the class that reads any request or response by its API, and builds plain failures. */
 final class MessagesEmitter {
 
     private final List<Api> apis;
@@ -16,7 +16,8 @@ final class MessagesEmitter {
         out.line("package io.moldau.protocol.message;").blank();
         out.line("import io.moldau.protocol.api.ApiKey;");
         out.line("import io.moldau.protocol.wire.WireReader;");
-        out.line("import javax.annotation.processing.Generated;").blank();
+        out.line("import javax.annotation.processing.Generated;");
+        out.line("import org.jspecify.annotations.Nullable;").blank();
         out.line("/**");
         out.line(" * Reads messages whose API is known at run time only. Ignores bytes after a message, like Kafka:");
         out.line(" * librdkafka reserves space for the longest length of a list and leaves unused bytes at the end.");
@@ -26,8 +27,32 @@ final class MessagesEmitter {
         out.line("private Messages() {}");
         reader("request", "Request");
         reader("response", "Response");
+        failure();
         out.line("}");
         return out.toString();
+    }
+
+    private void failure() {
+        out.blank().line("/** A response that has only an error; null if some version has no field for its code. */");
+        out.line("public static @Nullable ApiMessage failure(ApiKey key, short code, @Nullable String message) {");
+        out.line("return switch (key) {");
+        for (Api api : apis) {
+            if (alwaysHas(api, "errorCode")) {
+                out.line(
+                        "case $ -> $Response.builder().errorCode(code)$.build();",
+                        api.constant(),
+                        api.name(),
+                        alwaysHas(api, "errorMessage") ? ".errorMessage(message)" : "");
+            }
+        }
+        out.line("default -> null;").line("};").line("}");
+    }
+
+    private static boolean alwaysHas(Api api, String name) {
+        return api.response().root().fields().stream()
+                .anyMatch(field -> field.name().equalsIgnoreCase(name)
+                        && field.versions().contains(api.versions().low())
+                        && field.versions().contains(api.versions().high()));
     }
 
     private void reader(String kind, String suffix) {

@@ -6,6 +6,7 @@ import io.moldau.broker.security.acl.Access;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ApiMessage;
+import io.moldau.protocol.message.Messages;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +20,10 @@ public interface ApiHandler<Q extends ApiMessage> {
     /** What {@link #highestBesideOlderBrokers} returns for an API that older brokers do not have. */
     int NOT_OFFERED = -1;
 
-    /** The API that this handler serves. */
-    ApiKey api();
+    /** The API that this handler serves: by default the one that its class is named after, as in {@code ProduceHandler}. */
+    default ApiKey api() {
+        return HandlerApis.BY_NAME.get(getClass());
+    }
 
     /** The lowest version offered to clients. */
     default int lowestVersion() {
@@ -75,10 +78,10 @@ public interface ApiHandler<Q extends ApiMessage> {
     void handle(Request request, Q message);
 
     /**
-     * The response that reports the failure of a whole request. Null, the default, for an API whose response has no
-     * field for that: the connection is closed.
+     * The response that reports the failure of a whole request. By default it has only the error. Null closes the
+     * connection, for an API whose response has no field for that.
      */
     default @Nullable ApiMessage failure(Q message, ApiException error) {
-        return null;
+        return Messages.failure(api(), error.error().code(), error.getMessage());
     }
 }

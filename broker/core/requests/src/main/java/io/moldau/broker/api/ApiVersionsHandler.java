@@ -7,7 +7,6 @@ import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ClientSoftware;
 import io.moldau.protocol.api.ErrorCode;
-import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ApiVersionsRequest;
 import io.moldau.protocol.message.ApiVersionsResponse;
 import io.moldau.protocol.message.ApiVersionsResponse.ApiVersion;
@@ -105,11 +104,6 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> {
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.API_VERSIONS;
-    }
-
-    @Override
     public void handle(Request request, ApiVersionsRequest message) {
         // Moldau's libraries up to 0.3.0 name themselves only in the first request of a connection.
         if (request.header().apiVersion() >= ApiVersionsRequest.CLIENT_SOFTWARE_NAME_SINCE
@@ -152,11 +146,6 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> {
                 && !self.equals(new RequestDispatcher.Node(clusterId, message.nodeId()))) {
             throw new ApiException(ErrorCode.REBOOTSTRAP_REQUIRED);
         }
-    }
-
-    @Override
-    public ApiMessage failure(ApiVersionsRequest message, ApiException error) {
-        return ApiVersionsResponse.builder().errorCode(error.error().code()).build();
     }
 
     /** Answers a request in a version that is not offered, whose body cannot be read. */

@@ -153,12 +153,13 @@ public final class RequestDispatcher implements RequestHandler {
 
     @SuppressWarnings("unchecked") // a handler's type argument is the request of its API: see ApiHandler
     private <Q extends ApiMessage> void dispatch(Request request, ApiHandler<Q> handler) {
+        ApiKey api = request.header().apiKey();
         Q message;
         try {
-            message = (Q) Messages.readRequest(
-                    handler.api(), request.body(), request.header().apiVersion());
+            message = (Q)
+                    Messages.readRequest(api, request.body(), request.header().apiVersion());
         } catch (InvalidFrameException e) {
-            request.disconnect("malformed " + handler.api().apiName() + " request: " + e.getMessage());
+            request.disconnect("malformed " + api.apiName() + " request: " + e.getMessage());
             return;
         } catch (OutOfMemoryError e) {
             // No state has changed yet, and the partly decoded message is garbage now.
@@ -166,10 +167,10 @@ public final class RequestDispatcher implements RequestHandler {
             return;
         }
         int elements = request.body().elementCount();
-        if (elements > maxElements && !BATCHED.contains(handler.api())) {
+        if (elements > maxElements && !BATCHED.contains(api)) {
             // A partition takes four bytes in the request, and a hundred times that until it is answered.
-            request.disconnect("no memory to answer a " + handler.api().apiName() + " request with lists of " + elements
-                    + " elements");
+            request.disconnect(
+                    "no memory to answer a " + api.apiName() + " request with lists of " + elements + " elements");
             return;
         }
         if (!handler.keepsFrame()) {
@@ -182,7 +183,7 @@ public final class RequestDispatcher implements RequestHandler {
             request.whenDecided(access -> permit(access, request, handler, message), () -> {
                 // The client of a lost connection has gone on: a late commit would replace a newer one, or end the
                 // next transaction. Only a producer may close without waiting for its answer.
-                if (request.isAwaited() || handler.api() == ApiKey.PRODUCE) {
+                if (request.isAwaited() || api == ApiKey.PRODUCE) {
                     begin(request, handler, message);
                 } else {
                     request.respondNothing();
@@ -199,12 +200,13 @@ public final class RequestDispatcher implements RequestHandler {
     }
 
     private static <Q extends ApiMessage> void begin(Request request, ApiHandler<Q> handler, Q message) {
+        ApiKey api = request.header().apiKey();
         int version = request.header().apiVersion();
         if (request.access().hasFailed() && BrokerRequests.includes(message, version)) {
             // A controller sends its decisions again after a lost connection, but not after a denial.
             request.disconnect("the authorizer has failed");
             return;
-        } else if (request.access().hasFailed() && handler.api() == ApiKey.DESCRIBE_BROKER) {
+        } else if (request.access().hasFailed() && api == ApiKey.DESCRIBE_BROKER) {
             // After a denial, a check of health would go on without the alarms and call the cluster healthy.
             throw new ApiException(ErrorCode.BROKER_NOT_AVAILABLE, "the authorizer has failed");
         }
@@ -214,15 +216,15 @@ public final class RequestDispatcher implements RequestHandler {
             request.quotas().exempt();
         }
         if (request.access().isRestricted()) {
-            ApiPermissions.of(handler.api()).check(message, request.access());
+            ApiPermissions.of(api).check(message, request.access());
         }
-        if (handler.api().needsBrokerListener() && !request.isOnBrokerListener()) {
+        if (api.needsBrokerListener() && !request.isOnBrokerListener()) {
             throw new ApiException(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
         }
-        if (handler.api().isAdministrative()) {
+        if (api.isAdministrative()) {
             // An administrator who has given up may have ordered something else since, through another broker.
             request.runIfAwaited(() -> handler.handle(request, message));
-        } else if (COMMITS.contains(handler.api()) && !request.isAwaited()) {
+        } else if (COMMITS.contains(api) && !request.isAwaited()) {
             request.respondNothing();
         } else {
             handler.handle(request, message);

@@ -3,10 +3,7 @@ package io.moldau.broker.api.cluster;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.metadata.FormerBrokers;
 import io.moldau.broker.network.Request;
-import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ClientSoftware;
-import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DescribeBrokerRequest;
 import io.moldau.protocol.message.DescribeBrokerResponse;
 import io.moldau.protocol.message.DescribeBrokerResponse.DescribedAlarm;
@@ -36,11 +33,6 @@ public final class DescribeBrokerHandler implements ApiHandler<DescribeBrokerReq
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_BROKER;
-    }
-
-    @Override
     public void handle(Request request, DescribeBrokerRequest message) {
         request.respond(DescribeBrokerResponse.builder()
                 .brokerId(brokerId)
@@ -59,13 +51,5 @@ public final class DescribeBrokerHandler implements ApiHandler<DescribeBrokerReq
                 .flatMap(broker -> broker.endpoint(listener).stream()
                         .map(endpoint -> new FormerBroker(broker.id(), endpoint.host(), endpoint.port())))
                 .toList();
-    }
-
-    @Override
-    public ApiMessage failure(DescribeBrokerRequest message, ApiException error) {
-        return DescribeBrokerResponse.builder()
-                .errorCode(error.error().code())
-                .errorMessage(error.getMessage())
-                .build();
     }
 }

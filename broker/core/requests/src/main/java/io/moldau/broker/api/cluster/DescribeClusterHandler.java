@@ -6,7 +6,6 @@ import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DescribeClusterRequest;
@@ -30,11 +29,6 @@ public final class DescribeClusterHandler implements ApiHandler<DescribeClusterR
     public DescribeClusterHandler(MetadataCache metadata, String clusterId) {
         this.metadata = metadata;
         this.clusterId = clusterId;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_CLUSTER;
     }
 
     @Override

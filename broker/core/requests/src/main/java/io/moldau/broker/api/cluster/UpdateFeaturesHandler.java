@@ -8,7 +8,6 @@ import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.network.Request;
 import io.moldau.config.Feature;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.UpdateFeaturesRequest;
@@ -41,11 +40,6 @@ public final class UpdateFeaturesHandler implements ApiHandler<UpdateFeaturesReq
     public UpdateFeaturesHandler(ConfigChanges changes, FeatureLevels levels) {
         this.changes = changes;
         this.levels = levels;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.UPDATE_FEATURES;
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.AlterConfigsRequest;
 import io.moldau.protocol.message.AlterConfigsRequest.AlterConfigsResource;
@@ -31,11 +30,6 @@ public final class AlterConfigsHandler
     public AlterConfigsHandler(ConfigChanges changes, ConfigPolicy policy) {
         this.policy = policy;
         this.changes = changes;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ALTER_CONFIGS;
     }
 
     @Override

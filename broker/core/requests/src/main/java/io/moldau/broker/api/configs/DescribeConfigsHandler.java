@@ -14,7 +14,6 @@ import io.moldau.config.Settings;
 import io.moldau.config.UpdateScope;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.DescribeConfigsRequest;
 import io.moldau.protocol.message.DescribeConfigsRequest.DescribeConfigsResource;
 import io.moldau.protocol.message.DescribeConfigsResponse;
@@ -61,11 +60,6 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
         this.topics = topics;
         this.metadata = metadata;
         this.loggers = loggers;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_CONFIGS;
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.IncrementalAlterConfigsRequest;
 import io.moldau.protocol.message.IncrementalAlterConfigsRequest.AlterConfigsResource;
@@ -33,11 +32,6 @@ public final class IncrementalAlterConfigsHandler
         this.policy = policy;
         this.changes = changes;
         this.loggers = loggers;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.INCREMENTAL_ALTER_CONFIGS;
     }
 
     @Override

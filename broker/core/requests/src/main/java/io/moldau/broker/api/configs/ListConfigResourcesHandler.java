@@ -4,9 +4,7 @@ import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
-import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ListConfigResourcesRequest;
 import io.moldau.protocol.message.ListConfigResourcesResponse;
 import java.util.List;
@@ -29,11 +27,6 @@ public final class ListConfigResourcesHandler implements ApiHandler<ListConfigRe
     public ListConfigResourcesHandler(Supplier<MetadataImage> image, GroupAndClientConfigs named) {
         this.image = image;
         this.named = named;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.LIST_CONFIG_RESOURCES;
     }
 
     @Override
@@ -69,12 +62,5 @@ public final class ListConfigResourcesHandler implements ApiHandler<ListConfigRe
                         .map(String::valueOf);
             default -> named.ofType(type).stream().flatMap(stored -> stored.all().keySet().stream());
         };
-    }
-
-    @Override
-    public ApiMessage failure(ListConfigResourcesRequest message, ApiException error) {
-        return ListConfigResourcesResponse.builder()
-                .errorCode(error.error().code())
-                .build();
     }
 }

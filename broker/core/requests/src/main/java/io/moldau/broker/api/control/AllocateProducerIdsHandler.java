@@ -4,12 +4,9 @@ import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.controller.active.Controller;
 import io.moldau.controller.store.ProducerIdBlock;
-import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.AllocateProducerIdsRequest;
 import io.moldau.protocol.message.AllocateProducerIdsResponse;
-import io.moldau.protocol.message.ApiMessage;
 import java.util.function.Consumer;
 
 /** Allocates blocks of producer ids to brokers, if this broker is the controller. */
@@ -22,20 +19,8 @@ public final class AllocateProducerIdsHandler implements ApiHandler<AllocateProd
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.ALLOCATE_PRODUCER_IDS;
-    }
-
-    @Override
     public void handle(Request request, AllocateProducerIdsRequest message) {
         answer(message, request::respond);
-    }
-
-    @Override
-    public ApiMessage failure(AllocateProducerIdsRequest message, ApiException error) {
-        return AllocateProducerIdsResponse.builder()
-                .errorCode(error.error().code())
-                .build();
     }
 
     /** Answers once, on the controller's loop. */

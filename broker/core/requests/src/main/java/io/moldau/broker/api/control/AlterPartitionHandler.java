@@ -8,15 +8,12 @@ import io.moldau.controller.policy.IsrChangeRequest;
 import io.moldau.controller.policy.IsrChangeResult;
 import io.moldau.controller.policy.Result;
 import io.moldau.controller.policy.TopicReference;
-import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.AlterPartitionRequest;
 import io.moldau.protocol.message.AlterPartitionRequest.BrokerState;
 import io.moldau.protocol.message.AlterPartitionResponse;
 import io.moldau.protocol.message.AlterPartitionResponse.PartitionData;
 import io.moldau.protocol.message.AlterPartitionResponse.TopicData;
-import io.moldau.protocol.message.ApiMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -35,18 +32,8 @@ public final class AlterPartitionHandler implements ApiHandler<AlterPartitionReq
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.ALTER_PARTITION;
-    }
-
-    @Override
     public void handle(Request request, AlterPartitionRequest message) {
         answer(message, request::respond);
-    }
-
-    @Override
-    public ApiMessage failure(AlterPartitionRequest message, ApiException error) {
-        return AlterPartitionResponse.builder().errorCode(error.error().code()).build();
     }
 
     /** Answers once, on the controller's loop. */

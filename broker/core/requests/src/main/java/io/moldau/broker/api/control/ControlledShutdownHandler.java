@@ -4,11 +4,8 @@ import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.controller.active.Controller;
 import io.moldau.controller.policy.Result;
-import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
-import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ControlledShutdownRequest;
 import io.moldau.protocol.message.ControlledShutdownResponse;
 import io.moldau.protocol.message.ControlledShutdownResponse.RemainingPartition;
@@ -26,20 +23,8 @@ public final class ControlledShutdownHandler implements ApiHandler<ControlledShu
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.CONTROLLED_SHUTDOWN;
-    }
-
-    @Override
     public void handle(Request request, ControlledShutdownRequest message) {
         answer(message, request::respond);
-    }
-
-    @Override
-    public ApiMessage failure(ControlledShutdownRequest message, ApiException error) {
-        return ControlledShutdownResponse.builder()
-                .errorCode(error.error().code())
-                .build();
     }
 
     /** Answers once, on the controller's loop. */

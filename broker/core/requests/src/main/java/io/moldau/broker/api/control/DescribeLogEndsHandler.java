@@ -3,11 +3,7 @@ package io.moldau.broker.api.control;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.control.ControllerRequests;
 import io.moldau.broker.network.Request;
-import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
-import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DescribeLogEndsRequest;
-import io.moldau.protocol.message.DescribeLogEndsResponse;
 
 /**
  * Handles DescribeLogEnds: the controller compares the logs of replicas that may all lack records. An API of
@@ -22,17 +18,7 @@ public final class DescribeLogEndsHandler implements ApiHandler<DescribeLogEndsR
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_LOG_ENDS;
-    }
-
-    @Override
     public void handle(Request request, DescribeLogEndsRequest message) {
         controllerRequests.handle(message, request::respond);
-    }
-
-    @Override
-    public ApiMessage failure(DescribeLogEndsRequest message, ApiException error) {
-        return DescribeLogEndsResponse.builder().errorCode(error.error().code()).build();
     }
 }

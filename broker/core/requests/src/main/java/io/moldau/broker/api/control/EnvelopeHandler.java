@@ -2,7 +2,6 @@ package io.moldau.broker.api.control;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.EnvelopeRequest;
 
 /**
@@ -10,11 +9,6 @@ import io.moldau.protocol.message.EnvelopeRequest;
  * migrate to KRaft forward requests this way (KIP-590, KIP-866).
  */
 public final class EnvelopeHandler implements ApiHandler<EnvelopeRequest> {
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ENVELOPE;
-    }
 
     @Override
     public void handle(Request request, EnvelopeRequest message) {

@@ -4,7 +4,6 @@ import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.config.AuthorizerConfig;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.QuorumSendRequest;
@@ -41,11 +40,6 @@ public final class QuorumSendHandler implements ApiHandler<QuorumSendRequest> {
         this.authorizer = authorizer;
         this.clusterId = clusterId;
         this.listener = listener;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.QUORUM_SEND;
     }
 
     @Override

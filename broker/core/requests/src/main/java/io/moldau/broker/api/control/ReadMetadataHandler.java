@@ -7,7 +7,6 @@ import io.moldau.controller.store.StoreReads;
 import io.moldau.controller.store.StoreTree;
 import io.moldau.controller.store.StoredNode;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ReadMetadataRequest;
@@ -25,11 +24,6 @@ import java.util.NavigableMap;
  * @param loop the store's
  */
 public record ReadMetadataHandler(StoreReads store, Loop loop) implements ApiHandler<ReadMetadataRequest> {
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.READ_METADATA;
-    }
 
     @Override
     public void handle(Request request, ReadMetadataRequest message) {

@@ -3,11 +3,7 @@ package io.moldau.broker.api.control;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.control.ControllerRequests;
 import io.moldau.broker.network.Request;
-import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
-import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.UpdateMetadataRequest;
-import io.moldau.protocol.message.UpdateMetadataResponse;
 
 /** Handles UpdateMetadata: the controller sends the live brokers, its own id, and the leaders of partitions. */
 public final class UpdateMetadataHandler implements ApiHandler<UpdateMetadataRequest> {
@@ -19,17 +15,7 @@ public final class UpdateMetadataHandler implements ApiHandler<UpdateMetadataReq
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.UPDATE_METADATA;
-    }
-
-    @Override
     public void handle(Request request, UpdateMetadataRequest message) {
         controllerRequests.handle(message, request.header().apiVersion(), request::respond);
-    }
-
-    @Override
-    public ApiMessage failure(UpdateMetadataRequest message, ApiException error) {
-        return UpdateMetadataResponse.builder().errorCode(error.error().code()).build();
     }
 }

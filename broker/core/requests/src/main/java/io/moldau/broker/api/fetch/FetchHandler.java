@@ -16,7 +16,6 @@ import io.moldau.broker.quota.RequestQuotas;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.config.NetworkConfig;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.FetchSessionEpoch;
 import io.moldau.protocol.api.RequestHeader;
@@ -102,11 +101,6 @@ public final class FetchHandler implements PermittingHandler<FetchRequest, Boole
         this.cluster = cluster;
         this.leaderQuota = leaderQuota;
         this.network = network;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.FETCH;
     }
 
     /** Whether the client may fetch as a broker: a follower, or one that compares the log of a removed replica. */

@@ -7,7 +7,6 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ConsumerGroupDescribeRequest;
@@ -33,11 +32,6 @@ public final class ConsumerGroupDescribeHandler
     public ConsumerGroupDescribeHandler(GroupCalls calls, ConsumerPorts consumers) {
         this.calls = calls;
         this.consumers = consumers;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.CONSUMER_GROUP_DESCRIBE;
     }
 
     @Override

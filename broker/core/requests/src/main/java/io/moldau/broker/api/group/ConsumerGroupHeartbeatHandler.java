@@ -9,7 +9,6 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ConsumerGroupHeartbeatRequest;
@@ -29,11 +28,6 @@ public final class ConsumerGroupHeartbeatHandler implements PermittingHandler<Co
     public ConsumerGroupHeartbeatHandler(GroupCalls calls, ConsumerPorts consumers) {
         this.calls = calls;
         this.consumers = consumers;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.CONSUMER_GROUP_HEARTBEAT;
     }
 
     @Override

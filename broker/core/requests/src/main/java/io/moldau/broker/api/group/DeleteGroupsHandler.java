@@ -4,7 +4,6 @@ import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.DeleteGroupsRequest;
 import io.moldau.protocol.message.DeleteGroupsResponse;
@@ -21,11 +20,6 @@ public final class DeleteGroupsHandler implements PermittingHandler<DeleteGroups
 
     public DeleteGroupsHandler(GroupCalls calls) {
         this.calls = calls;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DELETE_GROUPS;
     }
 
     @Override

@@ -5,9 +5,6 @@ import io.moldau.broker.coordinator.CoordinatorStatus;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.coordinator.Recovery;
 import io.moldau.broker.network.Request;
-import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
-import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DescribeCoordinatorsRequest;
 import io.moldau.protocol.message.DescribeCoordinatorsResponse;
 import io.moldau.protocol.message.DescribeCoordinatorsResponse.CoordinatorRecovery;
@@ -23,11 +20,6 @@ public final class DescribeCoordinatorsHandler implements ApiHandler<DescribeCoo
 
     public DescribeCoordinatorsHandler(Coordinators<?> coordinators) {
         this.coordinators = coordinators;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_COORDINATORS;
     }
 
     @Override
@@ -68,13 +60,5 @@ public final class DescribeCoordinatorsHandler implements ApiHandler<DescribeCoo
                         .replayedRecords(last.replayedRecords())
                         .durationMs(last.durationMs())
                         .build();
-    }
-
-    @Override
-    public ApiMessage failure(DescribeCoordinatorsRequest message, ApiException error) {
-        return DescribeCoordinatorsResponse.builder()
-                .errorCode(error.error().code())
-                .errorMessage(error.getMessage())
-                .build();
     }
 }

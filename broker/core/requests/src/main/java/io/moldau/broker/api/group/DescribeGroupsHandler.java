@@ -5,7 +5,6 @@ import io.moldau.broker.coordinator.group.common.Group;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.DescribeGroupsRequest;
 import io.moldau.protocol.message.DescribeGroupsResponse;
@@ -24,11 +23,6 @@ public final class DescribeGroupsHandler implements PermittingHandler<DescribeGr
 
     public DescribeGroupsHandler(GroupCalls calls) {
         this.calls = calls;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_GROUPS;
     }
 
     @Override

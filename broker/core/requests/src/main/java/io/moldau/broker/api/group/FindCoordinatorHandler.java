@@ -10,7 +10,6 @@ import io.moldau.broker.security.acl.Permission;
 import io.moldau.config.Endpoint;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ApiMessage;
@@ -46,11 +45,6 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
         this.lookup = lookup;
         this.creation = creation;
         this.transactions = transactions;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.FIND_COORDINATOR;
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.moldau.broker.api.group;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.JoinGroupRequest;
@@ -16,11 +15,6 @@ public final class JoinGroupHandler implements ApiHandler<JoinGroupRequest> {
 
     public JoinGroupHandler(GroupCalls calls) {
         this.calls = calls;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.JOIN_GROUP;
     }
 
     @Override

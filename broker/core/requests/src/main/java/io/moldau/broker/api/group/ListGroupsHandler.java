@@ -6,10 +6,7 @@ import io.moldau.broker.coordinator.group.GroupShard;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
-import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
-import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ListGroupsRequest;
 import io.moldau.protocol.message.ListGroupsResponse;
 import io.moldau.protocol.message.ListGroupsResponse.ListedGroup;
@@ -25,11 +22,6 @@ public final class ListGroupsHandler implements ApiHandler<ListGroupsRequest> {
 
     public ListGroupsHandler(Coordinators<GroupShard> coordinators) {
         this.coordinators = coordinators;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.LIST_GROUPS;
     }
 
     @Override
@@ -50,10 +42,5 @@ public final class ListGroupsHandler implements ApiHandler<ListGroupsRequest> {
                         .filter(group -> seesAll || access.allowsQuietly(Permission.DESCRIBE_GROUP, group.groupId()))
                         .toList())
                 .build();
-    }
-
-    @Override
-    public ApiMessage failure(ListGroupsRequest message, ApiException error) {
-        return ListGroupsResponse.builder().errorCode(error.error().code()).build();
     }
 }

@@ -7,7 +7,6 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ApiMessage;
@@ -40,11 +39,6 @@ public final class OffsetCommitHandler implements PermittingHandler<OffsetCommit
         this.calls = calls;
         this.zkOffsets = zkOffsets;
         this.image = image;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.OFFSET_COMMIT;
     }
 
     /**

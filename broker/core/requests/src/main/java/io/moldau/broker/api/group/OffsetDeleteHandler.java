@@ -6,7 +6,6 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ApiMessage;
@@ -34,11 +33,6 @@ public final class OffsetDeleteHandler implements PermittingHandler<OffsetDelete
     public OffsetDeleteHandler(GroupCalls calls, Supplier<MetadataImage> image) {
         this.calls = calls;
         this.image = image;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.OFFSET_DELETE;
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.moldau.broker.metadata.TopicMetadata;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.OffsetFetchRequest;
@@ -49,11 +48,6 @@ public final class OffsetFetchHandler implements PermittingHandler<OffsetFetchRe
         this.calls = calls;
         this.zkOffsets = zkOffsets;
         this.image = image;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.OFFSET_FETCH;
     }
 
     /** What a client may not describe; the topics only in version 0, as {@link #visible} checks them in the others. */

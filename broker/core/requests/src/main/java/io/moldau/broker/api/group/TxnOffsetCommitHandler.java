@@ -9,7 +9,6 @@ import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.TransactionCheck;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ApiMessage;
@@ -57,11 +56,6 @@ public final class TxnOffsetCommitHandler
         this.lookup = lookup;
         this.partitions = partitions;
         this.transactions = transactions;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.TXN_OFFSET_COMMIT;
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.jobs.Jobs;
 import io.moldau.broker.network.Request;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DescribeJobsRequest;
@@ -17,11 +16,6 @@ public final class DescribeJobsHandler implements ApiHandler<DescribeJobsRequest
 
     public DescribeJobsHandler(Jobs jobs) {
         this.jobs = jobs;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_JOBS;
     }
 
     @Override

@@ -11,7 +11,6 @@ import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.TransactionCheck;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ProduceRequest;
@@ -55,11 +54,6 @@ public final class ProduceHandler implements PermittingHandler<ProduceRequest, P
         this.partitions = partitions;
         this.cluster = cluster;
         this.transactions = transactions;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.PRODUCE;
     }
 
     @Override

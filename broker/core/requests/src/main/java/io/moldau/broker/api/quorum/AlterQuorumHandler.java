@@ -3,11 +3,8 @@ package io.moldau.broker.api.quorum;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.controller.store.raft.QuorumAdmin;
-import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.AlterQuorumRequest;
 import io.moldau.protocol.message.AlterQuorumResponse;
-import io.moldau.protocol.message.ApiMessage;
 
 /**
  * Adds a voter to the quorum or removes one. An API of Moldau's own: Kafka's AddRaftVoter needs the directory id and
@@ -21,11 +18,6 @@ public final class AlterQuorumHandler implements ApiHandler<AlterQuorumRequest> 
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.ALTER_QUORUM;
-    }
-
-    @Override
     public void handle(Request request, AlterQuorumRequest message) {
         QuorumAdmin admin = calls.requireAdmin();
         int id = message.brokerId();
@@ -35,13 +27,5 @@ public final class AlterQuorumHandler implements ApiHandler<AlterQuorumRequest> 
                 message,
                 () -> (message.votes() ? admin.addVoter(id) : admin.removeVoter(id))
                         .thenApply(changed -> AlterQuorumResponse.builder().build()));
-    }
-
-    @Override
-    public ApiMessage failure(AlterQuorumRequest message, ApiException error) {
-        return AlterQuorumResponse.builder()
-                .errorCode(error.error().code())
-                .errorMessage(error.getMessage())
-                .build();
     }
 }

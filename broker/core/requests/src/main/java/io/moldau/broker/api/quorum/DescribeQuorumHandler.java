@@ -6,7 +6,6 @@ import io.moldau.controller.store.raft.Member;
 import io.moldau.controller.store.raft.QuorumStatus;
 import io.moldau.controller.store.raft.QuorumStatus.Progress;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DescribeQuorumRequest;
@@ -37,11 +36,6 @@ public final class DescribeQuorumHandler implements ApiHandler<DescribeQuorumReq
         this.calls = calls;
         this.listener = listener;
         this.clock = clock;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_QUORUM;
     }
 
     /** Tools take a broker that offers this API for one without ZooKeeper. */

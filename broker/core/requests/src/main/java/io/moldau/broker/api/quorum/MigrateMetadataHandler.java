@@ -6,7 +6,6 @@ import io.moldau.controller.migration.Migrator;
 import io.moldau.controller.migration.StoreKind;
 import io.moldau.controller.store.MigrationNode.Phase;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.MigrateMetadataRequest;
@@ -22,11 +21,6 @@ public final class MigrateMetadataHandler implements ApiHandler<MigrateMetadataR
 
     public MigrateMetadataHandler(QuorumCalls calls) {
         this.calls = calls;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.MIGRATE_METADATA;
     }
 
     @Override
@@ -59,14 +53,6 @@ public final class MigrateMetadataHandler implements ApiHandler<MigrateMetadataR
         return MigrateMetadataResponse.builder()
                 .done(status.store() == target && status.phase() == Phase.ACTIVE)
                 .step(step)
-                .build();
-    }
-
-    @Override
-    public ApiMessage failure(MigrateMetadataRequest message, ApiException error) {
-        return MigrateMetadataResponse.builder()
-                .errorCode(error.error().code())
-                .errorMessage(error.getMessage())
                 .build();
     }
 }

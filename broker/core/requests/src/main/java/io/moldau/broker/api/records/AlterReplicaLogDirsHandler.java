@@ -5,7 +5,6 @@ import io.moldau.broker.log.store.LogStore;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.AlterReplicaLogDirsRequest;
@@ -36,11 +35,6 @@ public final class AlterReplicaLogDirsHandler implements ApiHandler<AlterReplica
         this.store = store;
         this.storeLoop = storeLoop;
         this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ALTER_REPLICA_LOG_DIRS;
     }
 
     @Override

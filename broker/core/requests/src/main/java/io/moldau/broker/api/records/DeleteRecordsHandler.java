@@ -8,7 +8,6 @@ import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.DeleteRecordsRequest;
@@ -29,11 +28,6 @@ public final class DeleteRecordsHandler implements PermittingHandler<DeleteRecor
 
     public DeleteRecordsHandler(Partitions partitions) {
         this.partitions = partitions;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DELETE_RECORDS;
     }
 
     @Override

@@ -10,7 +10,6 @@ import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ApiMessage;
@@ -46,11 +45,6 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
         this.store = store;
         this.storeLoop = storeLoop;
         this.partitions = partitions;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_LOG_DIRS;
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.DescribeProducersRequest;
@@ -30,11 +29,6 @@ public final class DescribeProducersHandler implements PermittingHandler<Describ
 
     public DescribeProducersHandler(Partitions partitions) {
         this.partitions = partitions;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_PRODUCERS;
     }
 
     @Override

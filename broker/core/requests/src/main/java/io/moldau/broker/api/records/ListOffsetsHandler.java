@@ -12,7 +12,6 @@ import io.moldau.broker.partition.Reader;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ListOffsetsRequest;
@@ -75,11 +74,6 @@ public final class ListOffsetsHandler implements PermittingHandler<ListOffsetsRe
     public ListOffsetsHandler(Partitions partitions, Background readThreads) {
         this.readThreads = readThreads;
         this.partitions = partitions;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.LIST_OFFSETS;
     }
 
     /** Kafka requires Describe of followers too: there, one with only ClusterAction never recovers from an out-of-range offset. */

@@ -7,7 +7,6 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.OffsetForLeaderEpochRequest;
 import io.moldau.protocol.message.OffsetForLeaderEpochRequest.OffsetForLeaderPartition;
@@ -29,11 +28,6 @@ public final class OffsetForLeaderEpochHandler implements PermittingHandler<Offs
 
     public OffsetForLeaderEpochHandler(Partitions partitions) {
         this.partitions = partitions;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.OFFSET_FOR_LEADER_EPOCH;
     }
 
     @Override

@@ -10,7 +10,6 @@ import io.moldau.broker.partition.TransactionMarker;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ApiMessage;
@@ -45,11 +44,6 @@ public final class WriteTxnMarkersHandler implements PermittingHandler<WriteTxnM
         this.partitions = partitions;
         this.groups = groups;
         this.timeoutMs = timeoutMs;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.WRITE_TXN_MARKERS;
     }
 
     /** Administrators abort hanging transactions this way (KIP-1037). */

@@ -8,7 +8,6 @@ import io.moldau.config.QuotaEntity;
 import io.moldau.config.QuotaType;
 import io.moldau.controller.cluster.StoredNames;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.AlterClientQuotasRequest;
 import io.moldau.protocol.message.AlterClientQuotasRequest.EntityData;
@@ -38,11 +37,6 @@ public final class AlterClientQuotasHandler implements ApiHandler<AlterClientQuo
 
     public AlterClientQuotasHandler(ConfigChanges changes) {
         this.changes = changes;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ALTER_CLIENT_QUOTAS;
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.controller.users.ScramUsers;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.AlterUserScramCredentialsRequest;
 import io.moldau.protocol.message.AlterUserScramCredentialsRequest.ScramCredentialDeletion;
 import io.moldau.protocol.message.AlterUserScramCredentialsRequest.ScramCredentialUpsertion;
@@ -21,11 +20,6 @@ public final class AlterUserScramCredentialsHandler implements ApiHandler<AlterU
 
     public AlterUserScramCredentialsHandler(ScramUsers users) {
         this.users = users;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ALTER_USER_SCRAM_CREDENTIALS;
     }
 
     @Override

@@ -7,9 +7,7 @@ import io.moldau.broker.security.acl.AuthorizerPort;
 import io.moldau.broker.security.acl.AuthorizerPort.Caller;
 import io.moldau.broker.security.acl.AuthorizerPort.Question;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
-import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.AskAuthorizerRequest;
 import io.moldau.protocol.message.AskAuthorizerRequest.AuthorizerQuestion;
 import io.moldau.protocol.message.AskAuthorizerResponse;
@@ -39,11 +37,6 @@ public final class AskAuthorizerHandler implements ApiHandler<AskAuthorizerReque
     /** @param authorizer null on a broker without such a plug-in, whose response names no authorizer */
     public AskAuthorizerHandler(@Nullable Plugin<AuthorizerPort> authorizer) {
         this.authorizer = authorizer;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ASK_AUTHORIZER;
     }
 
     @Override
@@ -116,13 +109,5 @@ public final class AskAuthorizerHandler implements ApiHandler<AskAuthorizerReque
 
     private static ApiException invalid(String reason) {
         return new ApiException(ErrorCode.INVALID_REQUEST, reason);
-    }
-
-    @Override
-    public ApiMessage failure(AskAuthorizerRequest message, ApiException error) {
-        return AskAuthorizerResponse.builder()
-                .errorCode(error.error().code())
-                .errorMessage(error.getMessage())
-                .build();
     }
 }

@@ -5,7 +5,6 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.AclFeed;
 import io.moldau.controller.store.AclNode;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.CreateAclsRequest;
@@ -34,11 +33,6 @@ public final class CreateAclsHandler implements ApiHandler<CreateAclsRequest> {
     public CreateAclsHandler(@Nullable AclFeed acls, Loop storeLoop) {
         this.acls = acls;
         this.storeLoop = storeLoop;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.CREATE_ACLS;
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.moldau.broker.security.acl.Permission;
 import io.moldau.broker.security.credentials.TokenFeed;
 import io.moldau.broker.security.credentials.TokenWriter;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.CreateDelegationTokenRequest;
 import io.moldau.protocol.message.CreateDelegationTokenResponse;
@@ -24,11 +23,6 @@ final class CreateDelegationTokenHandler implements PermittingHandler<CreateDele
     CreateDelegationTokenHandler(TokenWriter writer, TokenFeed feed) {
         this.writer = writer;
         this.feed = feed;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.CREATE_DELEGATION_TOKEN;
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.moldau.broker.security.acl.AclFeed;
 import io.moldau.broker.security.acl.AclImage;
 import io.moldau.controller.store.AclNode;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DeleteAclsRequest;
@@ -49,11 +48,6 @@ public final class DeleteAclsHandler implements ApiHandler<DeleteAclsRequest> {
     public DeleteAclsHandler(@Nullable AclFeed acls, Loop storeLoop) {
         this.acls = acls;
         this.storeLoop = storeLoop;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DELETE_ACLS;
     }
 
     @Override

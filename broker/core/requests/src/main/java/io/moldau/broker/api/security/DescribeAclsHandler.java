@@ -4,9 +4,7 @@ import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.AclFeed;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
-import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DescribeAclsRequest;
 import io.moldau.protocol.message.DescribeAclsResponse;
 import io.moldau.protocol.message.DescribeAclsResponse.AclDescription;
@@ -37,11 +35,6 @@ public final class DescribeAclsHandler implements ApiHandler<DescribeAclsRequest
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_ACLS;
-    }
-
-    @Override
     public void handle(Request request, DescribeAclsRequest message) {
         AclFeed feed = acls;
         if (feed == null) {
@@ -69,13 +62,5 @@ public final class DescribeAclsHandler implements ApiHandler<DescribeAclsRequest
         patterns.forEach((pattern, entries) -> resources.add(new DescribeAclsResource(
                 pattern.type().code(), pattern.name(), pattern.patternType().code(), entries)));
         request.respond(DescribeAclsResponse.builder().resources(resources).build());
-    }
-
-    @Override
-    public ApiMessage failure(DescribeAclsRequest message, ApiException error) {
-        return DescribeAclsResponse.builder()
-                .errorCode(error.error().code())
-                .errorMessage(error.getMessage())
-                .build();
     }
 }

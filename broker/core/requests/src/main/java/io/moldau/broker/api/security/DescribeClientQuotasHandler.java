@@ -8,7 +8,6 @@ import io.moldau.config.QuotaType;
 import io.moldau.controller.store.ClientSettings;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.DescribeClientQuotasRequest;
 import io.moldau.protocol.message.DescribeClientQuotasRequest.ComponentData;
@@ -37,11 +36,6 @@ public final class DescribeClientQuotasHandler implements ApiHandler<DescribeCli
     public DescribeClientQuotasHandler(MetadataStore store, Loop storeLoop) {
         this.store = store;
         this.storeLoop = storeLoop;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_CLIENT_QUOTAS;
     }
 
     @Override

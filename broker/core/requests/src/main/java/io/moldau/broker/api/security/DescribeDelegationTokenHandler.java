@@ -5,8 +5,6 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.broker.security.credentials.TokenFeed;
-import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.DescribeDelegationTokenRequest;
 import io.moldau.protocol.message.DescribeDelegationTokenRequest.DescribeDelegationTokenOwner;
 import io.moldau.protocol.message.DescribeDelegationTokenResponse;
@@ -30,11 +28,6 @@ final class DescribeDelegationTokenHandler implements ApiHandler<DescribeDelegat
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_DELEGATION_TOKEN;
-    }
-
-    @Override
     public void handle(Request request, DescribeDelegationTokenRequest message) {
         request.respondWith(access -> answer(access, request, message));
     }
@@ -48,13 +41,6 @@ final class DescribeDelegationTokenHandler implements ApiHandler<DescribeDelegat
                 .map(token -> described(request, token))
                 .toList();
         return DescribeDelegationTokenResponse.builder().tokens(tokens).build();
-    }
-
-    @Override
-    public DescribeDelegationTokenResponse failure(DescribeDelegationTokenRequest message, ApiException error) {
-        return DescribeDelegationTokenResponse.builder()
-                .errorCode(error.error().code())
-                .build();
     }
 
     /** @param owners null for all tokens; as in Kafka, they also match requesters and renewers */

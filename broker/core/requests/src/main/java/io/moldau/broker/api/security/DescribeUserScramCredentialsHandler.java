@@ -5,7 +5,6 @@ import io.moldau.broker.api.Duplicates;
 import io.moldau.broker.network.Request;
 import io.moldau.controller.users.ScramUsers;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.DescribeUserScramCredentialsRequest;
 import io.moldau.protocol.message.DescribeUserScramCredentialsRequest.UserName;
@@ -26,11 +25,6 @@ public final class DescribeUserScramCredentialsHandler implements ApiHandler<Des
 
     public DescribeUserScramCredentialsHandler(ScramUsers users) {
         this.users = users;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_USER_SCRAM_CREDENTIALS;
     }
 
     @Override

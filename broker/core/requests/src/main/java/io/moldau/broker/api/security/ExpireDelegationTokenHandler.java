@@ -4,7 +4,6 @@ import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.credentials.TokenWriter;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ExpireDelegationTokenRequest;
 import io.moldau.protocol.message.ExpireDelegationTokenResponse;
 
@@ -14,11 +13,6 @@ final class ExpireDelegationTokenHandler implements ApiHandler<ExpireDelegationT
 
     ExpireDelegationTokenHandler(TokenWriter writer) {
         this.writer = writer;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.EXPIRE_DELEGATION_TOKEN;
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.credentials.TokenWriter;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.RenewDelegationTokenRequest;
 import io.moldau.protocol.message.RenewDelegationTokenResponse;
 
@@ -14,11 +13,6 @@ final class RenewDelegationTokenHandler implements ApiHandler<RenewDelegationTok
 
     RenewDelegationTokenHandler(TokenWriter writer) {
         this.writer = writer;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.RENEW_DELEGATION_TOKEN;
     }
 
     @Override

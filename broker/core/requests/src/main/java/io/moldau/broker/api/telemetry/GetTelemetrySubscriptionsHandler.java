@@ -6,7 +6,6 @@ import io.moldau.broker.telemetry.Client;
 import io.moldau.broker.telemetry.Telemetry;
 import io.moldau.broker.telemetry.Terms;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.GetTelemetrySubscriptionsRequest;
@@ -33,11 +32,6 @@ public final class GetTelemetrySubscriptionsHandler implements ApiHandler<GetTel
     public GetTelemetrySubscriptionsHandler(Telemetry telemetry, RandomGenerator random) {
         this.telemetry = telemetry;
         this.random = random;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.GET_TELEMETRY_SUBSCRIPTIONS;
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.moldau.broker.telemetry.Client;
 import io.moldau.broker.telemetry.Telemetry;
 import io.moldau.broker.telemetry.Terms;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.PushTelemetryRequest;
@@ -24,11 +23,6 @@ public final class PushTelemetryHandler implements ApiHandler<PushTelemetryReque
 
     public PushTelemetryHandler(Telemetry telemetry) {
         this.telemetry = telemetry;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.PUSH_TELEMETRY;
     }
 
     @Override

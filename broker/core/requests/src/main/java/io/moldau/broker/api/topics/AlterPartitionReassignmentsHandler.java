@@ -5,7 +5,6 @@ import io.moldau.broker.network.Request;
 import io.moldau.controller.active.Controller;
 import io.moldau.controller.policy.Result;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.AlterPartitionReassignmentsRequest;
@@ -29,11 +28,6 @@ public final class AlterPartitionReassignmentsHandler implements ApiHandler<Alte
 
     public AlterPartitionReassignmentsHandler(Controller controller) {
         this.controller = controller;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ALTER_PARTITION_REASSIGNMENTS;
     }
 
     @Override

@@ -12,7 +12,6 @@ import io.moldau.broker.security.acl.Permission;
 import io.moldau.controller.active.Controller;
 import io.moldau.controller.policy.NewPartitions;
 import io.moldau.controller.policy.Result;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.CreatePartitionsRequest;
 import io.moldau.protocol.message.CreatePartitionsRequest.CreatePartitionsTopic;
@@ -38,11 +37,6 @@ public final class CreatePartitionsHandler implements PermittingHandler<CreatePa
     public CreatePartitionsHandler(Controller controller, MetadataCache metadata) {
         this.controller = controller;
         this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.CREATE_PARTITIONS;
     }
 
     @Override

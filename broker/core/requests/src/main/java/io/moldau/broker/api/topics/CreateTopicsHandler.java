@@ -17,7 +17,6 @@ import io.moldau.controller.active.Controller;
 import io.moldau.controller.cluster.TopicImage;
 import io.moldau.controller.policy.NewTopic;
 import io.moldau.controller.policy.Result;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.CreateTopicsRequest;
 import io.moldau.protocol.message.CreateTopicsRequest.CreatableReplicaAssignment;
@@ -76,11 +75,6 @@ public final class CreateTopicsHandler implements PermittingHandler<CreateTopics
         this.controller = controller;
         this.config = config;
         this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.CREATE_TOPICS;
     }
 
     /** The topics that a client may not create, and those whose settings it may not see. */

@@ -14,7 +14,6 @@ import io.moldau.config.TopicCreationConfig;
 import io.moldau.controller.active.Controller;
 import io.moldau.controller.policy.Result;
 import io.moldau.controller.policy.TopicReference;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.DeleteTopicsRequest;
 import io.moldau.protocol.message.DeleteTopicsRequest.DeleteTopicState;
@@ -56,11 +55,6 @@ public final class DeleteTopicsHandler
         this.controllerLoop = controllerLoop;
         this.metadata = metadata;
         this.config = config;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DELETE_TOPICS;
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.moldau.controller.active.Controller;
 import io.moldau.controller.cluster.LeaderAndIsr;
 import io.moldau.controller.policy.UncleanElection;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ApiMessage;
@@ -29,11 +28,6 @@ public final class DescribeElectionHandler implements ApiHandler<DescribeElectio
 
     public DescribeElectionHandler(Controller controller) {
         this.controller = controller;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_ELECTION;
     }
 
     @Override

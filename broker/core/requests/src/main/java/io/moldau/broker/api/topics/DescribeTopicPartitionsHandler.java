@@ -41,11 +41,6 @@ public final class DescribeTopicPartitionsHandler implements ApiHandler<Describe
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_TOPIC_PARTITIONS;
-    }
-
-    @Override
     public int highestBesideOlderBrokers() {
         return NOT_OFFERED;
     }

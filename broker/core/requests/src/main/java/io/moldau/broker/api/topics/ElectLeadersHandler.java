@@ -9,7 +9,6 @@ import io.moldau.controller.active.Controller;
 import io.moldau.controller.policy.ElectionType;
 import io.moldau.controller.policy.Result;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ApiMessage;
@@ -38,11 +37,6 @@ public final class ElectLeadersHandler implements ApiHandler<ElectLeadersRequest
     public ElectLeadersHandler(Controller controller, MetadataCache metadata) {
         this.controller = controller;
         this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ELECT_LEADERS;
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.moldau.broker.network.Request;
 import io.moldau.controller.active.Controller;
 import io.moldau.controller.cluster.Assignment;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ApiMessage;
@@ -27,11 +26,6 @@ public final class ListPartitionReassignmentsHandler implements ApiHandler<ListP
 
     public ListPartitionReassignmentsHandler(Controller controller) {
         this.controller = controller;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.LIST_PARTITION_REASSIGNMENTS;
     }
 
     @Override

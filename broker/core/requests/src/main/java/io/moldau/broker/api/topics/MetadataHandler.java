@@ -11,7 +11,6 @@ import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.controller.policy.TopicNames;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.MetadataLog;
@@ -43,11 +42,6 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
         this.metadata = metadata;
         this.clusterId = clusterId;
         this.autoCreation = autoCreation;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.METADATA;
     }
 
     @Override

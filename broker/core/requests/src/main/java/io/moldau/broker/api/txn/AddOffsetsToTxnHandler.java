@@ -5,13 +5,10 @@ import io.moldau.broker.api.group.GroupCoordinatorLookup;
 import io.moldau.broker.api.topics.AutoCreation;
 import io.moldau.broker.coordinator.TransactionalProducer;
 import io.moldau.broker.network.Request;
-import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.AddOffsetsToTxnRequest;
 import io.moldau.protocol.message.AddOffsetsToTxnResponse;
-import io.moldau.protocol.message.ApiMessage;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -28,11 +25,6 @@ public final class AddOffsetsToTxnHandler implements ApiHandler<AddOffsetsToTxnR
         this.calls = calls;
         this.groups = groups;
         this.creation = creation;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ADD_OFFSETS_TO_TXN;
     }
 
     @Override
@@ -54,10 +46,5 @@ public final class AddOffsetsToTxnHandler implements ApiHandler<AddOffsetsToTxnR
                         Set.of(offsets),
                         reply),
                 reply);
-    }
-
-    @Override
-    public ApiMessage failure(AddOffsetsToTxnRequest message, ApiException error) {
-        return AddOffsetsToTxnResponse.builder().errorCode(error.error().code()).build();
     }
 }

@@ -7,7 +7,6 @@ import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.AddPartitionsToTxnRequest;
@@ -48,11 +47,6 @@ public final class AddPartitionsToTxnHandler
     public AddPartitionsToTxnHandler(TransactionCalls calls, Supplier<MetadataImage> image) {
         this.calls = calls;
         this.image = image;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ADD_PARTITIONS_TO_TXN;
     }
 
     /** Whether a client is denied the whole request, or else which topics. */

@@ -5,7 +5,6 @@ import io.moldau.broker.coordinator.txn.TransactionMetadata;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.DescribeTransactionsRequest;
@@ -28,11 +27,6 @@ public final class DescribeTransactionsHandler implements PermittingHandler<Desc
 
     public DescribeTransactionsHandler(TransactionCalls calls) {
         this.calls = calls;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_TRANSACTIONS;
     }
 
     @Override

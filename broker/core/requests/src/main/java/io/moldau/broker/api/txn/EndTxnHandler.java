@@ -5,10 +5,7 @@ import io.moldau.broker.coordinator.TransactionalProducer;
 import io.moldau.broker.coordinator.txn.InitProducerIdResult;
 import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.network.Request;
-import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
-import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.EndTxnRequest;
 import io.moldau.protocol.message.EndTxnResponse;
 import java.util.function.Consumer;
@@ -26,11 +23,6 @@ public final class EndTxnHandler implements ApiHandler<EndTxnRequest> {
     public EndTxnHandler(TransactionCalls calls, Supplier<FinalizedFeatures> features) {
         this.calls = calls;
         this.features = features;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.END_TXN;
     }
 
     @Override
@@ -73,10 +65,5 @@ public final class EndTxnHandler implements ApiHandler<EndTxnRequest> {
                 && !features.get().hasEpochPerTransaction()) {
             request.endConnection();
         }
-    }
-
-    @Override
-    public ApiMessage failure(EndTxnRequest message, ApiException error) {
-        return EndTxnResponse.builder().errorCode(error.error().code()).build();
     }
 }

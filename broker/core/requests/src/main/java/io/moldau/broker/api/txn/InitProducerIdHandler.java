@@ -8,7 +8,6 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.InitProducerIdRequest;
@@ -38,11 +37,6 @@ public final class InitProducerIdHandler implements PermittingHandler<InitProduc
         this.producerIds = producerIds;
         this.calls = calls;
         this.features = features;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.INIT_PRODUCER_ID;
     }
 
     @Override

@@ -11,7 +11,6 @@ import io.moldau.broker.pattern.NameFilter;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ListTransactionsRequest;
@@ -36,11 +35,6 @@ public final class ListTransactionsHandler implements ApiHandler<ListTransaction
         this.jobThreads = jobThreads;
         this.coordinators = coordinators;
         this.clock = clock;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.LIST_TRANSACTIONS;
     }
 
     @Override

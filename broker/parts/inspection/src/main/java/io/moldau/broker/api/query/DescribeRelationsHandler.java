@@ -3,9 +3,6 @@ package io.moldau.broker.api.query;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.inspect.relations.Catalog;
 import io.moldau.broker.network.Request;
-import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
-import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DescribeRelationsRequest;
 import io.moldau.protocol.message.DescribeRelationsResponse;
 import io.moldau.protocol.message.DescribeRelationsResponse.DescribedColumn;
@@ -21,11 +18,6 @@ public final class DescribeRelationsHandler implements ApiHandler<DescribeRelati
     public DescribeRelationsHandler(Catalog catalog, Loop controllerLoop) {
         this.catalog = catalog;
         this.controllerLoop = controllerLoop;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_RELATIONS;
     }
 
     /** The first lookup loads the definitions, for which records must not wait. */
@@ -47,12 +39,5 @@ public final class DescribeRelationsHandler implements ApiHandler<DescribeRelati
                         .map(column ->
                                 new DescribedColumn(column.name(), column.type().toString(), column.meaning()))
                         .toList());
-    }
-
-    @Override
-    public ApiMessage failure(DescribeRelationsRequest message, ApiException error) {
-        return DescribeRelationsResponse.builder()
-                .errorCode(error.error().code())
-                .build();
     }
 }

@@ -3,11 +3,7 @@ package io.moldau.broker.api.query;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.inspect.relations.LocalFragments;
 import io.moldau.broker.network.Request;
-import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
-import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.FetchRelationsRequest;
-import io.moldau.protocol.message.FetchRelationsResponse;
 
 /** Answers another broker with this broker's rows of some relations. An API of Moldau's own. */
 public final class FetchRelationsHandler implements ApiHandler<FetchRelationsRequest> {
@@ -18,17 +14,7 @@ public final class FetchRelationsHandler implements ApiHandler<FetchRelationsReq
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.FETCH_RELATIONS;
-    }
-
-    @Override
     public void handle(Request request, FetchRelationsRequest message) {
         fragments.answer(message, request::respond);
-    }
-
-    @Override
-    public ApiMessage failure(FetchRelationsRequest message, ApiException error) {
-        return FetchRelationsResponse.builder().errorCode(error.error().code()).build();
     }
 }

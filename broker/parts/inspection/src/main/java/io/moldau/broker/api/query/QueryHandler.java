@@ -4,7 +4,6 @@ import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.inspect.query.Queries;
 import io.moldau.broker.network.Request;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.QueryRequest;
 import io.moldau.protocol.message.QueryResponse;
@@ -16,11 +15,6 @@ public final class QueryHandler implements ApiHandler<QueryRequest> {
 
     public QueryHandler(Queries queries) {
         this.queries = queries;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.QUERY;
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.inspect.rules.Rules;
 import io.moldau.broker.network.Request;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.AlterRulesRequest;
 import io.moldau.protocol.message.AlterRulesResponse;
@@ -13,10 +12,6 @@ import java.util.Objects;
 
 /** Checks, loads or removes a rule file. An API of Moldau's own. */
 public record AlterRulesHandler(Rules rules) implements ApiHandler<AlterRulesRequest> {
-    @Override
-    public ApiKey api() {
-        return ApiKey.ALTER_RULES;
-    }
 
     @Override
     public void handle(Request request, AlterRulesRequest message) {

@@ -9,7 +9,6 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DescribeRulesRequest;
@@ -24,11 +23,6 @@ import java.util.List;
 public record DescribeRulesHandler(Rules rules) implements PermittingHandler<DescribeRulesRequest, Boolean> {
     /** For each invariant; a query lists all. */
     private static final int MAX_VIOLATIONS = 20;
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_RULES;
-    }
 
     @Override
     public Boolean permit(Access access, Request request, DescribeRulesRequest message) {

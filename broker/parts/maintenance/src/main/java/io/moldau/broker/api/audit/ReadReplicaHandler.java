@@ -6,7 +6,6 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ReadReplicaRequest;
@@ -23,11 +22,6 @@ public final class ReadReplicaHandler implements ApiHandler<ReadReplicaRequest> 
     public ReadReplicaHandler(Partitions partitions, Background threads) {
         this.partitions = partitions;
         this.threads = threads;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.READ_REPLICA;
     }
 
     @Override

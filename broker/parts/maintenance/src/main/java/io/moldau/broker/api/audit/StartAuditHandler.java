@@ -3,10 +3,7 @@ package io.moldau.broker.api.audit;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.maintenance.audit.Auditor;
 import io.moldau.broker.network.Request;
-import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.TopicPartition;
-import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.StartAuditRequest;
 import io.moldau.protocol.message.StartAuditResponse;
 import java.util.Set;
@@ -21,11 +18,6 @@ public final class StartAuditHandler implements ApiHandler<StartAuditRequest> {
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.START_AUDIT;
-    }
-
-    @Override
     public void handle(Request request, StartAuditRequest message) {
         Set<TopicPartition> partitions = message.partitions().stream()
                 .map(each -> new TopicPartition(each.topic(), each.partition()))
@@ -34,13 +26,5 @@ public final class StartAuditHandler implements ApiHandler<StartAuditRequest> {
                 .execute(() -> request.respond(StartAuditResponse.builder()
                         .jobId(auditor.start(partitions, message.acceptLoss()))
                         .build()));
-    }
-
-    @Override
-    public ApiMessage failure(StartAuditRequest message, ApiException error) {
-        return StartAuditResponse.builder()
-                .errorCode(error.error().code())
-                .errorMessage(error.getMessage())
-                .build();
     }
 }

@@ -4,7 +4,6 @@ import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.maintenance.scan.ReplicaScanner;
 import io.moldau.broker.network.Request;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.PlanScanRequest;
 
@@ -14,11 +13,6 @@ public final class PlanScanHandler implements ApiHandler<PlanScanRequest> {
 
     public PlanScanHandler(ReplicaScanner scanner) {
         this.scanner = scanner;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.PLAN_SCAN;
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.moldau.broker.maintenance.scan.ScanPoll;
 import io.moldau.broker.maintenance.scan.Scans;
 import io.moldau.broker.network.Request;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ScanRequest;
 import io.moldau.protocol.message.ScanResponse;
@@ -18,11 +17,6 @@ public final class ScanHandler implements ApiHandler<ScanRequest> {
 
     public ScanHandler(Scans scans) {
         this.scans = scans;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.SCAN;
     }
 
     @Override

@@ -3,11 +3,8 @@ package io.moldau.broker.api.stray;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.maintenance.stray.StrayChanges;
 import io.moldau.broker.network.Request;
-import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.AlterStrayRequest;
 import io.moldau.protocol.message.AlterStrayResponse;
-import io.moldau.protocol.message.ApiMessage;
 
 /** Answers AlterStray: one step of adopting or discarding a stray. Stateless. */
 public final class AlterStrayHandler implements ApiHandler<AlterStrayRequest> {
@@ -19,24 +16,11 @@ public final class AlterStrayHandler implements ApiHandler<AlterStrayRequest> {
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.ALTER_STRAY;
-    }
-
-    @Override
     public void handle(Request request, AlterStrayRequest message) {
         StrayCalls.answer(
                 request,
                 changes.loop(),
                 () -> changes.apply(message)
                         .thenApply(done -> AlterStrayResponse.builder().build()));
-    }
-
-    @Override
-    public ApiMessage failure(AlterStrayRequest message, ApiException error) {
-        return AlterStrayResponse.builder()
-                .errorCode(error.error().code())
-                .errorMessage(error.getMessage())
-                .build();
     }
 }

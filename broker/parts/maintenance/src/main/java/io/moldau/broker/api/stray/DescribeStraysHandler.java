@@ -3,10 +3,7 @@ package io.moldau.broker.api.stray;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.maintenance.stray.Strays;
 import io.moldau.broker.network.Request;
-import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.TopicPartition;
-import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DescribeStraysRequest;
 import io.moldau.protocol.message.DescribeStraysResponse;
 import java.util.Set;
@@ -23,11 +20,6 @@ public final class DescribeStraysHandler implements ApiHandler<DescribeStraysReq
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_STRAYS;
-    }
-
-    @Override
     public void handle(Request request, DescribeStraysRequest message) {
         Set<TopicPartition> replicas = message.replicas().stream()
                 .map(each -> new TopicPartition(each.topic(), each.partition()))
@@ -40,13 +32,5 @@ public final class DescribeStraysHandler implements ApiHandler<DescribeStraysReq
                                 .offlineLogDirs(strays.offlineLogDirs())
                                 .logs(logs)
                                 .build()));
-    }
-
-    @Override
-    public ApiMessage failure(DescribeStraysRequest message, ApiException error) {
-        return DescribeStraysResponse.builder()
-                .errorCode(error.error().code())
-                .errorMessage(error.getMessage())
-                .build();
     }
 }

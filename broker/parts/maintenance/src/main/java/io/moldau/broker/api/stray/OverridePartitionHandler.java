@@ -6,7 +6,6 @@ import io.moldau.controller.active.Controller;
 import io.moldau.controller.policy.PartitionOverride;
 import io.moldau.controller.policy.Result;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ApiMessage;
@@ -21,11 +20,6 @@ public final class OverridePartitionHandler implements ApiHandler<OverridePartit
 
     public OverridePartitionHandler(Controller controller) {
         this.controller = controller;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.OVERRIDE_PARTITION;
     }
 
     @Override

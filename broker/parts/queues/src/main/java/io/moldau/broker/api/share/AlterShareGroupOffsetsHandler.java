@@ -12,7 +12,6 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.AlterShareGroupOffsetsRequest;
@@ -38,11 +37,6 @@ public final class AlterShareGroupOffsetsHandler
     public AlterShareGroupOffsetsHandler(GroupCalls calls, ShareGroupPorts ports) {
         this.calls = calls;
         this.ports = ports;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ALTER_SHARE_GROUP_OFFSETS;
     }
 
     @Override

@@ -10,7 +10,6 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DeleteShareGroupOffsetsRequest;
@@ -33,11 +32,6 @@ public final class DeleteShareGroupOffsetsHandler
     public DeleteShareGroupOffsetsHandler(GroupCalls calls, ShareGroupPorts ports) {
         this.calls = calls;
         this.ports = ports;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DELETE_SHARE_GROUP_OFFSETS;
     }
 
     @Override

@@ -6,9 +6,6 @@ import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.broker.share.ShareShard;
 import io.moldau.broker.share.ShareStatus;
-import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
-import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DescribeShareDeliveriesRequest;
 import io.moldau.protocol.message.DescribeShareDeliveriesResponse;
 import io.moldau.protocol.message.DescribeShareDeliveriesResponse.DeliveredPartition;
@@ -23,10 +20,6 @@ import java.util.Locale;
  */
 public record DescribeShareDeliveriesHandler(List<ShareShard> shards, Clock clock)
         implements PermittingHandler<DescribeShareDeliveriesRequest, String> {
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_SHARE_DELIVERIES;
-    }
 
     @Override
     public String permit(Access access, Request request, DescribeShareDeliveriesRequest message) {
@@ -67,13 +60,5 @@ public record DescribeShareDeliveriesHandler(List<ShareShard> shards, Clock cloc
                                 head.member(),
                                 Math.max(0, nowMs - head.sinceMs()),
                                 head.untilMs() < 0 ? -1 : Math.max(0, head.untilMs() - nowMs)));
-    }
-
-    @Override
-    public ApiMessage failure(DescribeShareDeliveriesRequest message, ApiException error) {
-        return DescribeShareDeliveriesResponse.builder()
-                .errorCode(error.error().code())
-                .errorMessage(error.getMessage())
-                .build();
     }
 }

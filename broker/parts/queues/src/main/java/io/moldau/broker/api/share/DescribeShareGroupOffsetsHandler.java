@@ -13,7 +13,6 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ApiMessage;
@@ -61,11 +60,6 @@ public final class DescribeShareGroupOffsetsHandler
             ErrorCode error,
             Map<TopicPartition, StoredShareState> states,
             Map<TopicPartition, ListShareEndsResponseEnd> ends) {}
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_SHARE_GROUP_OFFSETS;
-    }
 
     @Override
     public Set<String> permit(Access access, Request request, DescribeShareGroupOffsetsRequest message) {

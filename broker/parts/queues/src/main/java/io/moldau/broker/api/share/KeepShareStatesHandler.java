@@ -12,7 +12,6 @@ import io.moldau.broker.coordinator.sharestate.StateCall;
 import io.moldau.broker.coordinator.sharestate.StateReply;
 import io.moldau.broker.network.Request;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.KeepShareStatesRequest;
@@ -32,11 +31,6 @@ public final class KeepShareStatesHandler implements ApiHandler<KeepShareStatesR
     public KeepShareStatesHandler(GroupCalls coordinators, GroupCoordinatorLookup lookup) {
         this.coordinators = coordinators;
         this.lookup = lookup;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.KEEP_SHARE_STATES;
     }
 
     @Override

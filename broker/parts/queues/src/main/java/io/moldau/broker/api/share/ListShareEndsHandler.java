@@ -7,7 +7,6 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.Reader;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ApiMessage;
@@ -29,11 +28,6 @@ public final class ListShareEndsHandler implements ApiHandler<ListShareEndsReque
 
     public ListShareEndsHandler(Partitions partitions) {
         this.partitions = partitions;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.LIST_SHARE_ENDS;
     }
 
     @Override

@@ -4,9 +4,7 @@ import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
-import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ShareAcknowledgeRequest;
 import io.moldau.protocol.message.ShareAcknowledgeResponse;
 import io.moldau.protocol.message.ShareAcknowledgeResponse.LeaderIdAndEpoch;
@@ -27,11 +25,6 @@ public final class ShareAcknowledgeHandler implements PermittingHandler<ShareAck
 
     public ShareAcknowledgeHandler(DeliveryPorts ports) {
         this.ports = ports;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.SHARE_ACKNOWLEDGE;
     }
 
     @Override
@@ -101,14 +94,6 @@ public final class ShareAcknowledgeHandler implements PermittingHandler<ShareAck
                 .responses(topics)
                 .nodeEndpoints(
                         leaders.nodes(node -> new NodeEndpoint(node.id(), node.host(), node.port(), node.rack())))
-                .build();
-    }
-
-    @Override
-    public ApiMessage failure(ShareAcknowledgeRequest body, ApiException error) {
-        return ShareAcknowledgeResponse.builder()
-                .errorCode(error.error().code())
-                .errorMessage(error.getMessage())
                 .build();
     }
 }

@@ -4,11 +4,8 @@ import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
-import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ShareFetchRequest;
-import io.moldau.protocol.message.ShareFetchResponse;
 
 /** Handles ShareFetch: checks the request, finds its session, and leaves the rest to a {@link ShareFetchCall}. */
 public final class ShareFetchHandler implements PermittingHandler<ShareFetchRequest, ShareMember> {
@@ -19,11 +16,6 @@ public final class ShareFetchHandler implements PermittingHandler<ShareFetchRequ
     public ShareFetchHandler(DeliveryPorts ports, int maxBytes) {
         this.ports = ports;
         this.maxBytes = maxBytes;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.SHARE_FETCH;
     }
 
     @Override
@@ -82,13 +74,5 @@ public final class ShareFetchHandler implements PermittingHandler<ShareFetchRequ
             }
         }
         return operation;
-    }
-
-    @Override
-    public ApiMessage failure(ShareFetchRequest body, ApiException error) {
-        return ShareFetchResponse.builder()
-                .errorCode(error.error().code())
-                .errorMessage(error.getMessage())
-                .build();
     }
 }

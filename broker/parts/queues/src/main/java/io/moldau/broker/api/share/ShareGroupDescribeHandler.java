@@ -8,7 +8,6 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ShareGroupDescribeRequest;
@@ -29,11 +28,6 @@ public final class ShareGroupDescribeHandler implements PermittingHandler<ShareG
     public ShareGroupDescribeHandler(GroupCalls calls, ShareGroupPorts shares) {
         this.calls = calls;
         this.shares = shares;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.SHARE_GROUP_DESCRIBE;
     }
 
     @Override

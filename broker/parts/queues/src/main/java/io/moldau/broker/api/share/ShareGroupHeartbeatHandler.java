@@ -9,7 +9,6 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ShareGroupHeartbeatRequest;
@@ -27,11 +26,6 @@ public final class ShareGroupHeartbeatHandler implements PermittingHandler<Share
     public ShareGroupHeartbeatHandler(GroupCalls calls, ShareGroupPorts shares) {
         this.calls = calls;
         this.shares = shares;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.SHARE_GROUP_HEARTBEAT;
     }
 
     @Override

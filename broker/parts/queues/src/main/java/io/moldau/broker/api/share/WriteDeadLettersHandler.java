@@ -4,7 +4,6 @@ import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.share.letters.LetterTopics;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.WriteDeadLettersRequest;
 import io.moldau.protocol.message.WriteDeadLettersResponse;
@@ -15,11 +14,6 @@ public final class WriteDeadLettersHandler implements ApiHandler<WriteDeadLetter
 
     public WriteDeadLettersHandler(LetterTopics topics) {
         this.topics = topics;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.WRITE_DEAD_LETTERS;
     }
 
     /** {@inheritDoc} A partition whose followers are slow does not keep the letters for others from their logs. */

@@ -6,7 +6,6 @@ import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.tier.recall.RecallChecks;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.CheckRecallRequest;
@@ -18,11 +17,6 @@ public final class CheckRecallHandler implements ApiHandler<CheckRecallRequest> 
 
     public CheckRecallHandler(Partitions partitions) {
         this.partitions = partitions;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.CHECK_RECALL;
     }
 
     @Override

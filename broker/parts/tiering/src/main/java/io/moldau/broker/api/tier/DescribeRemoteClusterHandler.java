@@ -8,7 +8,6 @@ import io.moldau.broker.tier.restore.RemoteTopics;
 import io.moldau.broker.tier.restore.TopicRestore;
 import io.moldau.config.QuotaEntity;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DescribeRemoteClusterRequest;
 import io.moldau.protocol.message.DescribeRemoteClusterResponse;
@@ -32,10 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record DescribeRemoteClusterHandler(@Nullable RemoteTopics topics)
         implements ApiHandler<DescribeRemoteClusterRequest> {
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_REMOTE_CLUSTER;
-    }
 
     @Override
     public void handle(Request request, DescribeRemoteClusterRequest message) {

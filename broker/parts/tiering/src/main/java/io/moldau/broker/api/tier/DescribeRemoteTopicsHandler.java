@@ -4,7 +4,6 @@ import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.tier.restore.RemoteTopics;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DescribeRemoteTopicsRequest;
@@ -19,11 +18,6 @@ import org.jspecify.annotations.Nullable;
 public record DescribeRemoteTopicsHandler(@Nullable RemoteTopics topics)
         implements ApiHandler<DescribeRemoteTopicsRequest> {
     private static final int MAX_DIRECTORIES = 100;
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_REMOTE_TOPICS;
-    }
 
     @Override
     public void handle(Request request, DescribeRemoteTopicsRequest message) {

@@ -12,7 +12,6 @@ import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.broker.tier.watch.TierRetention;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.DescribeRetentionRequest;
 import io.moldau.protocol.message.DescribeRetentionRequest.RetentionTopic;
@@ -36,11 +35,6 @@ public final class DescribeRetentionHandler implements PermittingHandler<Describ
     public DescribeRetentionHandler(Partitions partitions, Clock clock) {
         this.partitions = partitions;
         this.clock = clock;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_RETENTION;
     }
 
     @Override

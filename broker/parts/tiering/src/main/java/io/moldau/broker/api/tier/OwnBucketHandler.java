@@ -5,7 +5,6 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.tier.restore.RemoteTopics;
 import io.moldau.broker.tier.writer.WriterGuard;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.OwnBucketRequest;
 import io.moldau.protocol.message.OwnBucketResponse;
@@ -19,10 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record OwnBucketHandler(
         @Nullable RemoteTopics topics, @Nullable WriterGuard guard) implements ApiHandler<OwnBucketRequest> {
-    @Override
-    public ApiKey api() {
-        return ApiKey.OWN_BUCKET;
-    }
 
     @Override
     public void handle(Request request, OwnBucketRequest message) {

@@ -5,7 +5,6 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.tier.restore.RemoteTopics;
 import io.moldau.broker.tier.restore.TopicRestore;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.RestoreTopicRequest;
 import io.moldau.protocol.message.RestoreTopicResponse;
@@ -18,10 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record RestoreTopicHandler(@Nullable RemoteTopics topics, TopicRestore.Cluster cluster)
         implements ApiHandler<RestoreTopicRequest> {
-    @Override
-    public ApiKey api() {
-        return ApiKey.RESTORE_TOPIC;
-    }
 
     @Override
     public void handle(Request request, RestoreTopicRequest message) {
