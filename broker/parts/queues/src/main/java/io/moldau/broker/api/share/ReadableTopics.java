@@ -30,6 +30,7 @@ record ReadableTopics(MetadataImage image, Set<String> denied) {
                 .get()
                 .map(id -> image.nameOf(id.topicId()))
                 .filter(name -> !name.isEmpty())
+                .distinct()
                 .toList();
         request.access()
                 .decide(
