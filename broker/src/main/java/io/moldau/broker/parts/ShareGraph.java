@@ -115,7 +115,6 @@ final class ShareGraph implements Part {
     private void coordinate(ShareGroupPorts shares, Partitions partitions) {
         groups.kind().register((context, loaded) -> new ShareGroups(context, shares, loaded));
         GroupCalls calls = groups.calls();
-        BrokerPorts ports = broker.ports();
         handlers.addAll(List.of(
                 new ShareGroupHeartbeatHandler(calls, shares),
                 new ShareGroupDescribeHandler(calls, shares),

@@ -9,12 +9,14 @@ import java.util.Set;
  * @param betweenBrokersFrom the first version that brokers send to each other; beyond the last version if there is none
  * @param newerFrom the first version that neither Kafka 3.9 nor Moldau 0.4.0 has; beyond the last version if the
  *     schema names none
+ * @param withheldFrom likewise, the first version that is not offered beside older brokers although it is not newer
  */
 public record Api(
         int key,
         String name,
         int betweenBrokersFrom,
         int newerFrom,
+        int withheldFrom,
         Set<Trait> traits,
         MessageSchema request,
         MessageSchema response) {

@@ -2,7 +2,7 @@ package io.moldau.protocol.generator;
 
 import java.util.List;
 
-/** Prints the class that reads any request or response by its API, and builds plain failures. */
+/** Prints the class that reads any request or response by its API, and has what a broker takes from the schemas. */
 final class MessagesEmitter {
 
     private final List<Api> apis;
@@ -28,8 +28,24 @@ final class MessagesEmitter {
         reader("request", "Request");
         reader("response", "Response");
         failure();
+        offer();
         out.line("}");
         return out.toString();
+    }
+
+    private void offer() {
+        out.blank().line("/** The highest version that a broker offers beside older ones; -1 for none. */");
+        out.line("public static int highestBesideOlderBrokers(ApiKey key) {");
+        out.line("return switch (key) {");
+        for (Api api : apis) {
+            if (api.withheldFrom() <= api.versions().high()) {
+                out.line(
+                        "case $ -> $;",
+                        api.constant(),
+                        api.withheldFrom() > api.versions().low() ? api.withheldFrom() - 1 : -1);
+            }
+        }
+        out.line("default -> key.highestOlderVersion();").line("};").line("}");
     }
 
     private void failure() {

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  * <p>Before its fields an API names its {@link Trait traits}, and in {@code "betweenBrokers": "4+"} the versions that
  * brokers send to each other. {@code "newer": "13+"} names the versions that neither Kafka 3.9 nor Moldau 0.4.0 has:
  * brokers do not offer them beside those, only a call that requires one is sent in it, and each record has a constructor
- * without their fields.
+ * without their fields. {@code "withheld": "1+"} has only the first of these effects.
  */
 public final class SchemaReader {
 
@@ -107,7 +107,15 @@ public final class SchemaReader {
         json.path("traits").forEach(word -> traits.add(Trait.named(word.asText())));
         int betweenBrokersFrom = firstOf(json, "betweenBrokers", request.versions());
         int newerFrom = firstOf(json, "newer", request.versions());
-        return new Api(json.path("key").asInt(), name, betweenBrokersFrom, newerFrom, traits, request, response);
+        return new Api(
+                json.path("key").asInt(),
+                name,
+                betweenBrokersFrom,
+                newerFrom,
+                firstOf(json, "withheld", request.versions()),
+                traits,
+                request,
+                response);
     }
 
     private static MessageSchema data(JsonNode json) {

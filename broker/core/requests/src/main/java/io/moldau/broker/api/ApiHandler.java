@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ApiHandler<Q extends ApiMessage> {
 
-    /** What {@link #highestBesideOlderBrokers} returns for an API that older brokers do not have. */
-    int NOT_OFFERED = -1;
-
     /** The API that this handler serves: by default the one that its class is named after, as in {@code ProduceHandler}. */
     default ApiKey api() {
         return HandlerApis.BY_NAME.get(getClass());
@@ -36,11 +33,11 @@ public interface ApiHandler<Q extends ApiMessage> {
     }
 
     /**
-     * The highest version offered while a live broker is Kafka 3.9 or a Moldau before 0.5.0, or {@link #NOT_OFFERED}.
+     * The highest version offered while a live broker is Kafka 3.9 or a Moldau before 0.5.0, or −1 for none.
      * The versions above it are served all the same, because a connection keeps what it has negotiated.
      */
     default int highestBesideOlderBrokers() {
-        return Math.min(highestVersion(), api().highestOlderVersion());
+        return Math.min(highestVersion(), Messages.highestBesideOlderBrokers(api()));
     }
 
     /** Whether only Moldau's own clients see the API in ApiVersions. */

@@ -83,7 +83,7 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> {
     }
 
     private static List<ApiVersion> versions(Stream<ApiHandler<?>> handlers, ToIntFunction<ApiHandler<?>> highest) {
-        return handlers.filter(handler -> highest.applyAsInt(handler) != NOT_OFFERED)
+        return handlers.filter(handler -> highest.applyAsInt(handler) >= 0)
                 .map(handler -> new ApiVersion(
                         handler.api().id(), advertisedFrom(handler), (short) highest.applyAsInt(handler)))
                 .sorted(Comparator.comparingInt(ApiVersion::apiKey))

@@ -38,11 +38,6 @@ public abstract class GuardedHandler<Q extends ApiMessage> implements ApiHandler
     }
 
     @Override
-    public final int highestBesideOlderBrokers() {
-        return guarded.highestBesideOlderBrokers();
-    }
-
-    @Override
     public final boolean isOurs() {
         return guarded.isOurs();
     }
@@ -60,7 +55,8 @@ public abstract class GuardedHandler<Q extends ApiMessage> implements ApiHandler
     /** Resumes a parked request: the wrapped handler answers, or refuses. Any thread. */
     protected final void resume(Request request, Q message) {
         request.loop()
-                .run(() -> request.whenDecided(
-                        access -> permit(access, request, message), () -> guarded.handle(request, message)));
+                .run(() -> request.decideInOrder(
+                        access -> access.isPlugin() ? permit(access, request, message) : message,
+                        () -> guarded.handle(request, message)));
     }
 }

@@ -180,7 +180,7 @@ public final class RequestDispatcher implements RequestHandler {
         if (plugin == null) {
             begin(request, handler, message);
         } else {
-            request.whenDecided(access -> permit(access, request, handler, message), () -> {
+            request.decideInOrder(access -> permit(access, request, handler, message), () -> {
                 // The client of a lost connection has gone on: a late commit would replace a newer one, or end the
                 // next transaction. Only a producer may close without waiting for its answer.
                 if (request.isAwaited() || api == ApiKey.PRODUCE) {
@@ -192,11 +192,11 @@ public final class RequestDispatcher implements RequestHandler {
         }
     }
 
-    private static <Q extends ApiMessage> void permit(
+    private static <Q extends ApiMessage> Object permit(
             Access access, Request request, ApiHandler<Q> handler, Q message) {
-        if (ApiPermissions.of(handler.api()).allows(message, access)) {
-            handler.permit(access, request, message);
-        }
+        return ApiPermissions.of(handler.api()).allows(message, access)
+                ? handler.permit(access, request, message)
+                : message;
     }
 
     private static <Q extends ApiMessage> void begin(Request request, ApiHandler<Q> handler, Q message) {

@@ -189,10 +189,10 @@ public final class Request {
         decide(response, this::respond);
     }
 
-    /** {@link Access#whenDecided} before a handler begins; later requests wait, even pipelined ones. On {@link #loop}. */
-    public void whenDecided(Consumer<Access> questions, Runnable then) {
+    /** {@link Access#decide} before a handler begins; later requests wait, even pipelined ones. On {@link #loop}. */
+    public void decideInOrder(Function<Access, ?> decisions, Runnable then) {
         isUndecided = true;
-        access().whenDecided(loop, questions, () -> {
+        access().decide(loop, decisions, decided -> {
             isUndecided = false;
             try {
                 then.run();

@@ -30,11 +30,6 @@ public final class ListConfigResourcesHandler implements ApiHandler<ListConfigRe
     }
 
     @Override
-    public int highestBesideOlderBrokers() {
-        return NOT_OFFERED;
-    }
-
-    @Override
     public void handle(Request request, ListConfigResourcesRequest message) {
         // Version 0 was ListClientMetricsResources.
         List<Byte> asked =

@@ -234,7 +234,7 @@ public final class FetchHandler implements PermittingHandler<FetchRequest, Boole
     private Map<Uuid, String> askForTopics(
             Access access, FetchSessionCache.Owner owner, Request request, FetchRequest body, boolean isBroker) {
         Map<Uuid, String> names = cluster.get().topicNames();
-        if (access.isAsking() && !isBroker) {
+        if (access.isPlugin() && !isBroker) {
             for (FetchTarget.Key key : FetchPlan.toAuthorize(
                     owner.sessions(),
                     request.header().apiVersion(),

@@ -35,11 +35,6 @@ public final class ConsumerGroupDescribeHandler
     }
 
     @Override
-    public int highestBesideOlderBrokers() {
-        return 0;
-    }
-
-    @Override
     public Set<String> permit(Access access, Request request, ConsumerGroupDescribeRequest message) {
         consumers.requireOn();
         return access.denied(Permission.DESCRIBE_GROUP, message.groupIds(), group -> group);

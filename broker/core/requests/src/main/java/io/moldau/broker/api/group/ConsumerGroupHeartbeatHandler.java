@@ -31,11 +31,6 @@ public final class ConsumerGroupHeartbeatHandler implements PermittingHandler<Co
     }
 
     @Override
-    public int highestBesideOlderBrokers() {
-        return 0;
-    }
-
-    @Override
     public String permit(Access access, Request request, ConsumerGroupHeartbeatRequest message) {
         consumers.requireOn();
         access.require(Permission.READ_GROUP, message.groupId());

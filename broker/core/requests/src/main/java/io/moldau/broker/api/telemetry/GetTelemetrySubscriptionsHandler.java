@@ -35,11 +35,6 @@ public final class GetTelemetrySubscriptionsHandler implements ApiHandler<GetTel
     }
 
     @Override
-    public int highestBesideOlderBrokers() {
-        return NOT_OFFERED;
-    }
-
-    @Override
     public void handle(Request request, GetTelemetrySubscriptionsRequest message) {
         // Without the sign bit, the text of an id does not begin with a dash.
         Uuid id = message.clientInstanceId().equals(Uuid.ZERO)

@@ -26,11 +26,6 @@ public final class PushTelemetryHandler implements ApiHandler<PushTelemetryReque
     }
 
     @Override
-    public int highestBesideOlderBrokers() {
-        return NOT_OFFERED;
-    }
-
-    @Override
     public void handle(Request request, PushTelemetryRequest message) {
         if (RESERVED.contains(message.clientInstanceId())) {
             request.respond(answer(ErrorCode.INVALID_REQUEST));

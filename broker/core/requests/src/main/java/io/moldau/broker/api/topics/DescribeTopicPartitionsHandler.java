@@ -41,11 +41,6 @@ public final class DescribeTopicPartitionsHandler implements ApiHandler<Describe
     }
 
     @Override
-    public int highestBesideOlderBrokers() {
-        return NOT_OFFERED;
-    }
-
-    @Override
     public void handle(Request request, DescribeTopicPartitionsRequest message) {
         request.respondWith(access -> answer(access, message, request.listener()));
     }

@@ -113,22 +113,9 @@ public final class Access {
         }
     }
 
-    /** Like {@link #decide}, for code that asks this access again itself. Without a plug-in only {@code then} runs. */
-    public void whenDecided(Loop loop, Consumer<Access> questions, Runnable then) {
-        if (answers == null) {
-            then.run();
-            return;
-        }
-        Function<Access, Access> pass = access -> {
-            questions.accept(access);
-            return access;
-        };
-        decide(loop, pass, decided -> then.run());
-    }
-
-    /** Whether this is a pass of {@link #decide} for a plug-in. */
-    public boolean isAsking() {
-        return open != null;
+    /** Whether a plug-in decides, so that each question needs a pass of {@link #decide} first. */
+    public boolean isPlugin() {
+        return answers != null;
     }
 
     /** Whether a plug-in has thrown, or has not answered in time, so that a denial may be none of its decisions. */
@@ -207,7 +194,7 @@ public final class Access {
             return Set.of();
         }
         Stream<String> names = items.stream().map(name);
-        return (isAsking() ? names : names.distinct())
+        return (isPlugin() ? names : names.distinct())
                 .filter(each -> !allows(permission, each))
                 .collect(Collectors.toSet());
     }

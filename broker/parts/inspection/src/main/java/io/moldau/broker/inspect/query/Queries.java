@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Answers queries: finds the relations that one reads, gathers their rows, drops those that its client may not see, and
@@ -171,7 +172,13 @@ public final class Queries {
         private CompletableFuture<Boolean> decided(Consumer<Access> questions) {
             CompletableFuture<Boolean> decided = new CompletableFuture<>();
             Loop failing = new ContainedLoop(loop, decided::completeExceptionally);
-            failing.run(() -> access.whenDecided(failing, questions, () -> decided.complete(true)));
+            Function<Access, Boolean> pass = asked -> {
+                if (asked.isPlugin()) {
+                    questions.accept(asked);
+                }
+                return true;
+            };
+            failing.run(() -> access.decide(failing, pass, decided::complete));
             return decided;
         }
 

@@ -28,11 +28,6 @@ public final class ShareAcknowledgeHandler implements PermittingHandler<ShareAck
     }
 
     @Override
-    public int highestBesideOlderBrokers() {
-        return NOT_OFFERED;
-    }
-
-    @Override
     public ShareMember permit(Access access, Request request, ShareAcknowledgeRequest body) {
         return ports.admit(access, body.groupId(), body.memberId());
     }

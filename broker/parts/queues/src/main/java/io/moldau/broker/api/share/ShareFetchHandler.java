@@ -19,11 +19,6 @@ public final class ShareFetchHandler implements PermittingHandler<ShareFetchRequ
     }
 
     @Override
-    public int highestBesideOlderBrokers() {
-        return NOT_OFFERED;
-    }
-
-    @Override
     public ShareMember permit(Access access, Request request, ShareFetchRequest body) {
         return ports.admit(access, body.groupId(), body.memberId());
     }

@@ -31,11 +31,6 @@ public final class ShareGroupDescribeHandler implements PermittingHandler<ShareG
     }
 
     @Override
-    public int highestBesideOlderBrokers() {
-        return NOT_OFFERED;
-    }
-
-    @Override
     public Set<String> permit(Access access, Request request, ShareGroupDescribeRequest message) {
         shares.requireOn();
         return access.denied(Permission.DESCRIBE_GROUP, message.groupIds(), group -> group);

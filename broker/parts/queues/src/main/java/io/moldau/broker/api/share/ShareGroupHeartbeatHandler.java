@@ -29,11 +29,6 @@ public final class ShareGroupHeartbeatHandler implements PermittingHandler<Share
     }
 
     @Override
-    public int highestBesideOlderBrokers() {
-        return NOT_OFFERED;
-    }
-
-    @Override
     public String permit(Access access, Request request, ShareGroupHeartbeatRequest message) {
         shares.requireOn();
         access.require(Permission.READ_GROUP, message.groupId());

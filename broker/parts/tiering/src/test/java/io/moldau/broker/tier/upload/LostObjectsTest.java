@@ -15,6 +15,7 @@ import io.moldau.protocol.record.ControlRecord;
 import io.moldau.sim.bucket.BucketFault;
 import io.moldau.sim.bucket.SimObjectStore;
 import io.moldau.sim.runtime.Timeline;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -273,7 +274,7 @@ class LostObjectsTest {
                 .containsExactly(leader.local(2, 4));
     }
 
-    private record LateUpload(String key, byte[] records) {}
+    private record LateUpload(String key, ByteBuffer records) {}
 
     /** The upload of offsets 2 to 7 has yet to land, and the other broker leads with the records below an offset. */
     private LateUpload lateUpload(int sharedEnd) {
@@ -281,7 +282,7 @@ class LostObjectsTest {
         byte[] old = bucket.bytes(MANIFEST);
         leader.segments(6);
         String name = leader.remoteSegments().get(1).name();
-        var late = new LateUpload(DIRECTORY + name + ".log", leader.local(2, 8));
+        var late = new LateUpload(DIRECTORY + name + ".log", ByteBuffer.wrap(leader.local(2, 8)));
         leader.follow(1);
         bucket.put(MANIFEST, old);
         lose(name);
@@ -292,10 +293,10 @@ class LostObjectsTest {
 
     /** Returns how many objects have its records after the next sweep. */
     private long land(LateUpload late) {
-        bucket.put(late.key(), late.records());
+        bucket.put(late.key(), late.records().array());
         timeline.advance(TieredBroker.RECHECK_MS + 5 * PASS_MS);
         return bucket.keys(DIRECTORY).stream()
-                .filter(key -> Arrays.equals(bucket.bytes(key), late.records()))
+                .filter(key -> Arrays.equals(bucket.bytes(key), late.records().array()))
                 .count();
     }
 
