@@ -45,13 +45,8 @@ public final class OffsetCommitHandler implements PermittingHandler<OffsetCommit
      * The topics of a request, with their names: the coordinator knows no ids.
      *
      * @param named an unknown id has an empty name
-     * @param resolved without the unknown ids
      */
-    record Topics(
-            boolean byId,
-            List<OffsetCommitRequestTopic> named,
-            List<OffsetCommitRequestTopic> resolved,
-            Set<String> denied) {}
+    record Topics(boolean byId, List<OffsetCommitRequestTopic> named, Set<String> denied) {}
 
     @Override
     public Topics permit(Access access, Request request, OffsetCommitRequest message) {
@@ -66,11 +61,14 @@ public final class OffsetCommitHandler implements PermittingHandler<OffsetCommit
                         .map(topic -> new OffsetCommitRequestTopic(
                                 known.nameOf(topic.topicId()), topic.topicId(), topic.partitions()))
                         .toList();
-        List<OffsetCommitRequestTopic> resolved = !byId
-                ? named
-                : named.stream().filter(topic -> !topic.name().isEmpty()).toList();
         return new Topics(
-                byId, named, resolved, access.denied(Permission.READ_TOPIC, resolved, OffsetCommitRequestTopic::name));
+                byId,
+                named,
+                access.denied(Permission.READ_TOPIC, byId ? withNames(named) : named, OffsetCommitRequestTopic::name));
+    }
+
+    private static List<OffsetCommitRequestTopic> withNames(List<OffsetCommitRequestTopic> topics) {
+        return topics.stream().filter(topic -> !topic.name().isEmpty()).toList();
     }
 
     @Override
@@ -122,17 +120,25 @@ public final class OffsetCommitHandler implements PermittingHandler<OffsetCommit
             commit(topics.denied(), message, commit, respond);
             return;
         }
+        // While a transaction is verified, another topic can take the name.
+        MetadataImage known = image.get();
+        List<OffsetCommitRequestTopic> named = topics.named().stream()
+                .map(topic -> known.nameOf(topic.topicId()).equals(topic.name())
+                        ? topic
+                        : new OffsetCommitRequestTopic("", topic.topicId(), topic.partitions()))
+                .toList();
+        List<OffsetCommitRequestTopic> resolved = withNames(named);
         Consumer<OffsetCommitResponse> withIds = committed -> {
             ErrorOf errors = errorsIn(committed);
             respond.accept(response(
-                    withTopics(message, topics.named()),
+                    withTopics(message, named),
                     (topic, partition) ->
                             topic.isEmpty() ? ErrorCode.UNKNOWN_TOPIC_ID.code() : errors.apply(topic, partition)));
         };
-        if (topics.resolved().isEmpty()) {
+        if (resolved.isEmpty()) {
             withIds.accept(OffsetCommitResponse.builder().build());
         } else {
-            commit(topics.denied(), withTopics(message, topics.resolved()), commit, withIds);
+            commit(topics.denied(), withTopics(message, resolved), commit, withIds);
         }
     }
 

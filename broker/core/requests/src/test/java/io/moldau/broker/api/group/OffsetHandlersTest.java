@@ -13,6 +13,7 @@ import io.moldau.broker.coordinator.group.GroupShard;
 import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.partition.PartitionFixture;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.config.BrokerConfig;
 import io.moldau.controller.store.MemoryTree;
 import io.moldau.controller.store.StoreOp;
@@ -138,6 +139,28 @@ class OffsetHandlersTest {
                 .get(0)
                 .partitions()
                 .get(0);
+    }
+
+    @Test
+    void anOffsetThatHasWaitedDoesNotLandOnTheNextTopicOfItsName() {
+        var handler = new OffsetCommitHandler(calls, zkOffsets, metadata::image);
+        var offset = OffsetCommitRequestPartition.builder().committedOffset(7).build();
+        var commit = OffsetCommitRequest.builder()
+                .groupId("g")
+                .topics(List.of(new OffsetCommitRequestTopic("", new Uuid(0, 2), List.of(offset))))
+                .build();
+        var permitted = handler.permit(Access.UNRESTRICTED, commit, true);
+        broker.controllerLoop.call(() -> metadata.apply(UpdateMetadataRequest.builder()
+                .topicStates(List.of(topic("t", 3)))
+                .build()));
+
+        List<OffsetCommitResponse> answers = new ArrayList<>();
+        broker.controllerLoop.call(() -> handler.commit(
+                permitted, commit, (shard, offsets, answer) -> shard.commitOffsets(offsets, 10, answer), answers::add));
+
+        assertThat(fetch(7).committedOffset()).isEqualTo(-1);
+        assertThat(answers.get(0).topics().get(0).partitions().get(0).errorCode())
+                .isEqualTo(ErrorCode.UNKNOWN_TOPIC_ID.code());
     }
 
     /** Sarama uses version 1 of both, whatever versions the broker offers. */
