@@ -48,6 +48,7 @@ record SegmentChain(List<RemoteSegment> segments, List<EpochStart> epochs) {
         preferred.sort(Comparator.comparing((SegmentChain each) ->
                         Lineage.commonEnd(own, each.epochs, each.endOffset()) == each.endOffset())
                 .thenComparingLong(SegmentChain::generation)
+                .thenComparingLong(SegmentChain::endOffset)
                 .reversed());
         Set<List<Long>> contents = new HashSet<>();
         Set<SegmentChain> left = new LinkedHashSet<>();

@@ -121,7 +121,8 @@ final class UnlistedSegments {
     }
 
     private static LostRecordsException damage(String key) {
-        return new LostRecordsException("the manifest is not rebuilt while the damaged " + key + " is in the bucket");
+        return new LostRecordsException("the manifest is not rebuilt while the damaged " + key
+                + " is in the bucket; put it back, or move it away if another object has its offsets");
     }
 
     private CompletableFuture<Integer> countAborted(String name) {

@@ -274,6 +274,21 @@ class LostObjectsTest {
                 .containsExactly(leader.local(2, 4));
     }
 
+    @Test
+    void theLongerOfTwoUploadsForOneManifestContinuesThePartition() {
+        leader.append(Batches.inTransaction(1, 7, 0, 0));
+        leader.append(Batches.marker(ControlRecord.Type.COMMIT, 7, 0, 1));
+        leader.roll();
+        timeline.advance(3 * PASS_MS);
+        String name = leader.follow(1).remoteSegments().get(0).name();
+        bucket.put(DIRECTORY + name.replaceFirst("\\w+$", "0".repeat(16)) + ".log", leader.local(0, 1));
+        bucket.remove(MANIFEST);
+
+        salvage(other);
+
+        assertThat(other.manifest().endOffset()).isEqualTo(2);
+    }
+
     private record LateUpload(String key, ByteBuffer records) {}
 
     /** The upload of offsets 2 to 7 has yet to land, and the other broker leads with the records below an offset. */
