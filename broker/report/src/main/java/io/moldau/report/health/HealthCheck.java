@@ -310,7 +310,7 @@ enum HealthCheck implements Check {
                 findings.add(
                         DEGRADED,
                         some(topics)
-                                + ": the settings are unconfirmed, since the metadata was lost or went back in time",
+                                + ": the settings are unconfirmed, since the metadata was lost or went back in time, or a stray was adopted",
                         "retention and compaction are off for these topics, so their disks fill up",
                         "moldau recover confirm shows their settings and what these would delete; correct them, then confirm");
             }

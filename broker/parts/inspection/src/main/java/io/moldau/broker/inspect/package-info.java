@@ -1,4 +1,4 @@
-/** Shows the state of the cluster as relations, to SQL, to rules and to monitoring. It changes nothing. */
+/** Shows the state of the cluster as relations to SQL and to rules. It changes nothing. */
 @NullMarked
 package io.moldau.broker.inspect;
 

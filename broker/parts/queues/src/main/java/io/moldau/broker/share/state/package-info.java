@@ -1,7 +1,4 @@
-/**
- * What a share group knows of one partition, and the port through which the partition's leader keeps it with the
- * group's coordinator. This package knows no other package of the broker.
- */
+/** Sends the states of share partitions to their groups' coordinators, in batches. */
 @NullMarked
 package io.moldau.broker.share.state;
 

@@ -2,7 +2,7 @@
  * Datalog with stratified negation and aggregates, evaluated incrementally. It depends on the JDK alone.
  *
  * <p>A {@code Program} is rule files after {@code Parser}, {@code RuleCheck} and {@code Stratum}. An {@code Evaluation}
- * holds a {@code Table} for each relation, and maintains each stratum by {@code Counting} or, if it is recursive, by
+ * holds {@code RelationRows} for each relation, and maintains each stratum by {@code Counting} or, if it is recursive, by
  * {@code DeleteRederive}. Both run the {@code Join}s of {@code CompiledRule}s.
  */
 @NullMarked
