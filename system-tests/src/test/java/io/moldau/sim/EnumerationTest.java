@@ -44,6 +44,7 @@ class EnumerationTest {
                 "tiered-pair:kill-leader,old-leader-disk,run-old-release,old-bucket",
                 "tiered-pair:wrong-bucket,run-old-release,lose-store,confirm",
                 "tiered-pair:reassign,bucket-down,empty-leader-disk,kill-leader",
+                "tiered-pair:reassign,old-bucket,empty-follower-disk,empty-leader-disk",
                 "tiered-pair:reassign,clone-writes,old-follower-disk,remove-first-segment",
                 "copied-pair:lose-bucket,kill-all,empty-all-disks,lose-store",
             })

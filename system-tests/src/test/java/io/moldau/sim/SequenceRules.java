@@ -29,6 +29,7 @@ final class SequenceRules {
 
     private static final int READ_LIMIT_MS = 1_500;
     private static final int FETCH_WAIT_MS = 50;
+    private static final int ANSWER_MS = 100;
 
     /** An old disk yields to a bucket that answers, and an empty one waits for the bucket. */
     private static final List<Set<OperatorStep>> BUCKET_WINS_AFTER = List.of(
@@ -210,9 +211,12 @@ final class SequenceRules {
             return;
         }
         List<StoredLog> strays = new SimCommands(world).strays();
-        List<Owed> unlisted = hidden.stream()
-                .filter(record -> strays.stream().noneMatch(stray -> has(stray, record)))
-                .toList();
+        if (!unlisted(hidden, strays).isEmpty()) {
+            // The bucket has a new manifest a moment before its writer gets the answer.
+            world.runFor(ANSWER_MS);
+            strays = new SimCommands(world).strays();
+        }
+        List<Owed> unlisted = unlisted(hidden, strays);
         if (!unlisted.isEmpty()) {
             throw Rule.SERVED_OR_LISTED.broken(
                     ID,
@@ -226,6 +230,12 @@ final class SequenceRules {
                                                     stray.endOffset() - 1))
                                     .toList());
         }
+    }
+
+    private static List<Owed> unlisted(List<Owed> hidden, List<StoredLog> strays) {
+        return hidden.stream()
+                .filter(record -> strays.stream().noneMatch(stray -> has(stray, record)))
+                .toList();
     }
 
     private static boolean has(StoredLog stray, Owed record) {
