@@ -239,7 +239,13 @@ class LogDirMoveIT {
         } else {
             broker().stop();
         }
-        cluster.add(kind, 1, this::configure);
+        cluster.add(kind, 1, broker -> {
+            configure(broker);
+            if (kind == BrokerKind.KAFKA) {
+                // Kafka takes a directory offline if the flush of a rolled segment comes after the end of a move.
+                broker.without("log.segment.bytes");
+            }
+        });
         traffic.awaitProgress();
     }
 
