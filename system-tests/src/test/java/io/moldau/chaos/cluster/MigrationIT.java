@@ -168,11 +168,15 @@ class MigrationIT {
         cluster.add(BrokerKind.KAFKA, 1, MigrationIT::settings);
         view.awaitInSync(TOPIC, 3);
         ZooKeeperView stored = new ZooKeeperView(cluster.zooKeeper());
-        cluster.broker(2).stop();
+        // Kafka misses a deletion of the node that comes right after an election, so no broker stops before it.
+        cluster.broker(2).pause();
         cluster.broker(3).pause();
         stored.deleteControllerNode();
         ClusterView.await("Kafka as the controller", () -> stored.controller() == 1);
+        cluster.broker(2).resume();
         cluster.broker(3).resume();
+        view.awaitInSync(TOPIC, 3);
+        cluster.broker(2).stop();
         cluster.broker(2).start();
         view.awaitInSync(TOPIC, 3);
         view.electPreferred(Set.copyOf(partitions()));
