@@ -154,16 +154,7 @@ class ClusterReplacementIT {
             writer.begin();
             writer.end(true); // the last outcome is known, and every marker before it is written
         }
-        ClusterView.await(
-                "the last transactions",
-                () -> committed().values().stream()
-                                .flatMap(List::stream)
-                                .map(Entry::parse)
-                                .filter(entry -> entry.transaction() == lastOf(entry.writer()))
-                                .map(Entry::writer)
-                                .distinct()
-                                .count()
-                        == writers.size());
+        writers.forEach(this::awaitLastTransaction);
         readAgain("at the end");
         Map<String, Map<Integer, Set<Integer>>> found = new TreeMap<>();
         committedBefore.values().forEach(values -> {
@@ -185,12 +176,18 @@ class ClusterReplacementIT {
         }
     }
 
-    private int lastOf(String writer) {
-        return writers.stream()
-                .filter(each -> each.name().equals(writer))
-                .mapToInt(each -> each.outcomes().size() - 1)
-                .findFirst()
-                .orElseThrow();
+    /** A commit returns before its markers are written, and each partition gets its own. */
+    private void awaitLastTransaction(TransactionalWriter writer) {
+        int last = writer.outcomes().size() - 1;
+        ClusterView.await("the last transaction of " + writer.name(), () -> {
+            List<Entry> visible = committed().values().stream()
+                    .flatMap(List::stream)
+                    .map(Entry::parse)
+                    .filter(entry -> entry.writer().equals(writer.name()) && entry.transaction() == last)
+                    .toList();
+            return !visible.isEmpty() && visible.size() >= visible.get(0).records();
+        });
+        ClusterView.await("the last offset of " + writer.name(), () -> committedOffset(writer.name()) >= last);
     }
 
     private void check(TransactionalWriter writer, Map<Integer, Set<Integer>> found) throws Exception {
