@@ -199,7 +199,9 @@ class TransactionVersionIT {
             consumer.seekToBeginning(Set.of(partition));
             ClusterView.await("the last transaction", () -> {
                 consumer.poll(Duration.ofMillis(200)).forEach(record -> records.add(Entry.parse(record.value())));
-                return !records.isEmpty() && records.get(records.size() - 1).transaction() == lastTransaction;
+                return records.stream()
+                        .filter(entry -> entry.transaction() == lastTransaction)
+                        .anyMatch(entry -> entry.record() == entry.records() - 1);
             });
         }
         return records;
