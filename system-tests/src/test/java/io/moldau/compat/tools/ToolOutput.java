@@ -17,6 +17,7 @@ record ToolOutput(List<String> lines, int exitCode) {
 
     private static final List<Rule> RULES = List.of(
             new Rule("(127\\.0\\.0\\.1|localhost):\\d+", "ADDRESS"),
+            new Rule("\\badminclient-\\d+", "CLIENT"), // counts the repetitions of earlier steps too
             // kafka-acls: blanks mark the first and the last entry of a hash table
             new Rule("^ ?(\\t\\(principal=.*\\)) ?$", "$1"),
             // kafka-acls refuses this without asking a broker, and lists a hash set of enum constants
