@@ -13,6 +13,7 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.moldau.protocol.runtime.Loop;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -47,8 +48,8 @@ public final class ConsumerGroupHeartbeatHandler implements PermittingHandler<Co
     public void handle(Request request, ConsumerGroupHeartbeatRequest message, String group) {
         Access access = request.access();
 
-        HeartbeatCall call =
-                new HeartbeatCall(message, new Client(GroupCalls.caller(request), access, request.connectionEnded()));
+        HeartbeatCall call = new HeartbeatCall(
+                message, new Client(GroupCalls.caller(request), access, request.peer(), request.connectionEnded()));
         call.check(consumers.settings().apply(group));
         calls.call(
                 group,
@@ -56,7 +57,8 @@ public final class ConsumerGroupHeartbeatHandler implements PermittingHandler<Co
                 error -> request.respond(HeartbeatCall.refusal(error, null)));
     }
 
-    private record Client(GroupCaller caller, Access access, BooleanSupplier connectionEnded) implements MemberClient {
+    private record Client(GroupCaller caller, Access access, InetSocketAddress peer, BooleanSupplier connectionEnded)
+            implements MemberClient {
         @Override
         public void describable(List<String> topics, Loop loop, Consumer<List<String>> then) {
             access.decide(

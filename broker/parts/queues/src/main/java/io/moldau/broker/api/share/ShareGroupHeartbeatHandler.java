@@ -47,9 +47,9 @@ public final class ShareGroupHeartbeatHandler implements PermittingHandler<Share
 
     @Override
     public void handle(Request request, ShareGroupHeartbeatRequest message, String group) {
-
         BooleanSupplier hasEnded = request.connectionEnded();
-        ShareHeartbeat call = new ShareHeartbeat(message, GroupCalls.caller(request), () -> !hasEnded.getAsBoolean());
+        ShareHeartbeat call =
+                new ShareHeartbeat(message, GroupCalls.caller(request), request.peer(), () -> !hasEnded.getAsBoolean());
         call.check();
         calls.call(
                 group,

@@ -1,5 +1,6 @@
 package io.moldau.broker.coordinator.group.common;
 
+import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -38,6 +39,12 @@ public final class Liveness {
 
         @Nullable
         BooleanSupplier isConnected;
+
+        /** Where the last response has gone, and whether it had partitions that the member did not know. */
+        @Nullable
+        InetSocketAddress peer;
+
+        boolean hadNews;
     }
 
     private final ShardContext context;
@@ -88,6 +95,23 @@ public final class Liveness {
     /** Notes when a member that was just renewed will send its next heartbeat. */
     public void expect(String memberId, int intervalMs) {
         session(memberId).dueMs = context.nowMs() + intervalMs;
+    }
+
+    /** Notes the response to a member that was just renewed; {@code hasNews} if it changes the member's partitions. */
+    public void onResponse(String memberId, InetSocketAddress peer, boolean hasNews) {
+        Session session = session(memberId);
+        session.peer = peer;
+        session.hadNews = hasNews;
+    }
+
+    /** Whether a member's last response may be lost, because it went over another connection than that of {@code peer}. */
+    public boolean hasReconnected(String memberId, InetSocketAddress peer) {
+        return !peer.equals(session(memberId).peer);
+    }
+
+    /** Whether this coordinator's last response to a member has changed its partitions. */
+    public boolean hadNews(String memberId) {
+        return session(memberId).hadNews;
     }
 
     /** Ends the session of a member that was just renewed after this time already, if its connection is closed then. */

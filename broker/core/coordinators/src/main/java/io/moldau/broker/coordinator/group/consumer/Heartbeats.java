@@ -13,6 +13,7 @@ import io.moldau.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.moldau.protocol.message.ConsumerGroupHeartbeatResponse;
 import io.moldau.protocol.message.ConsumerGroupMemberMetadataValue;
 import io.moldau.protocol.wire.Uuid;
+import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -110,11 +111,15 @@ final class Heartbeats {
         }
         Set<PartitionId> owned = call.owned();
         String formerId = null;
+        boolean lacksResponse = false;
         if (call.joins()) {
             formerId = formerId(group, memberId, request.instanceId());
         } else {
             group.member(memberId, request.instanceId());
-            checkEpoch(stored.assignment(memberId), request.memberEpoch(), owned);
+            lacksResponse = owned == null && mayLackResponse(group, call);
+            if (!lacksResponse) {
+                checkEpoch(stored.assignment(memberId), request.memberEpoch(), owned);
+            }
         }
         ConsumerGroupMemberMetadataValue member = call.member(stored.member(formerId == null ? memberId : formerId));
         boolean resubscribed = group.subscribe(memberId, member, formerId);
@@ -127,12 +132,35 @@ final class Heartbeats {
         group.patterns().refresh(memberId, call.client());
         group.targets().update();
         MemberAssignment before = stored.assignment(memberId);
-        MemberAssignment held = group.reconcile(memberId, owned, resubscribed);
+        // A further step could revoke a partition of which the member has never heard, and it would never confirm that.
+        MemberAssignment held =
+                lacksResponse && !resubscribed ? before : group.reconcile(memberId, owned, resubscribed);
         int intervalMs = HeartbeatInterval.intervalMs(group, memberId, settings.heartbeatIntervalMs());
         group.liveness().expect(memberId, intervalMs);
-        boolean tells = call.isFull() || !held.assigned().equals(before.assigned());
+        InetSocketAddress peer = call.client().peer();
+        boolean hasNews = !held.assigned().equals(before.assigned())
+                || (lacksResponse && group.liveness().hadNews(memberId));
+        boolean tells = call.isFull() || hasNews || group.liveness().hasReconnected(memberId, peer);
+        group.liveness().onResponse(memberId, peer, hasNews);
         return new ConsumerGroupHeartbeatResponse(
                 0, ErrorCode.NONE.code(), null, memberId, held.epoch(), intervalMs, tells ? assignment(held) : null);
+    }
+
+    /**
+     * librdkafka awaits a response for one heartbeat interval, which is short during a handover. It then reconnects and
+     * repeats the request as it was, where other clients send all fields. The previous epoch is safe, because a member
+     * enters the next only after it has given up what it had to.
+     */
+    private static boolean mayLackResponse(ConsumerGroup group, HeartbeatCall call) {
+        String memberId = call.request().memberId();
+        int epoch = call.request().memberEpoch();
+        MemberAssignment held = group.stored().assignment(memberId);
+        return group.liveness().hasReconnected(memberId, call.client().peer())
+                && (epoch == held.epoch() ? group.liveness().hadNews(memberId) : isPrevious(epoch, held));
+    }
+
+    private static boolean isPrevious(int epoch, MemberAssignment held) {
+        return epoch < held.epoch() && epoch == held.previousEpoch();
     }
 
     static String newMemberId(ShardContext context) {
@@ -156,8 +184,7 @@ final class Heartbeats {
 
     /** A member that has lost a response may repeat its previous epoch, if it owns nothing that it had to give up. */
     private static void checkEpoch(MemberAssignment held, int epoch, @Nullable Set<PartitionId> owned) {
-        boolean repeats = epoch < held.epoch()
-                && epoch == held.previousEpoch()
+        boolean repeats = isPrevious(epoch, held)
                 && owned != null
                 && held.assigned().keySet().containsAll(owned);
         if (epoch != held.epoch() && !repeats) {

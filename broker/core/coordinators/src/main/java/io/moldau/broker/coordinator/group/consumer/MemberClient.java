@@ -2,6 +2,7 @@ package io.moldau.broker.coordinator.group.consumer;
 
 import io.moldau.broker.coordinator.group.common.GroupCaller;
 import io.moldau.protocol.runtime.Loop;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -19,6 +20,9 @@ public interface MemberClient {
 
     /** Whether {@link #describable} answers as it did for an earlier heartbeat. */
     boolean hasRightsOf(MemberClient earlier);
+
+    /** The client's end of the heartbeat's connection. */
+    InetSocketAddress peer();
 
     /** Whether the connection of the heartbeat is still open. */
     boolean isConnected();

@@ -134,6 +134,8 @@ final class GroupModel {
             if (kind < 25) {
                 consumer.sendsAll = true;
                 sent.remove(consumer);
+            } else if (kind < 30) {
+                sent.put(consumer, consumer.repeat());
             } else if (reply.isReceived()) {
                 sent.remove(consumer);
                 if (consumer.take(reply.get()) == ErrorCode.UNSUPPORTED_VERSION) {

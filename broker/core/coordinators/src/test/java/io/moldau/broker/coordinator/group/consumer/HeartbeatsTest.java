@@ -113,6 +113,50 @@ class HeartbeatsTest extends ConsumerFixture {
         assertThat(ann.beat()).isEqualTo(ErrorCode.FENCED_MEMBER_EPOCH);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMemberThatRepeatsItsRequestHearsOfARevocationAndOfReleasedPartitions(boolean failsOver) {
+        ann.follow().follow();
+        bob.follow();
+        for (TestConsumer member : List.of(ann, bob)) {
+            member.send();
+            if (failsOver) {
+                fixture.failOver();
+            }
+            assertThat(member.take(member.repeat().get())).isEqualTo(ErrorCode.NONE);
+            assertThat(member.told).hasSize(3);
+            member.follow();
+        }
+    }
+
+    @Test
+    void aMemberThatRepeatsItsRequestIsNotFencedHoweverManyResponsesItLoses() {
+        settle(ann, bob);
+        bob.leave(-1);
+        ann.send();
+        bob.follow();
+        ann.repeat();
+
+        assertThat(ann.take(ann.repeat().get())).isEqualTo(ErrorCode.NONE);
+        settle(ann, bob);
+        assertThat(bob.owned).hasSize(3);
+    }
+
+    @Test
+    void noHandoverWaitsForAMemberToRevokeWhatItNeverHeardOf() {
+        ann.follow();
+        bob.follow();
+        ann.follow();
+        bob.send();
+        ann.leave(-1);
+        fixture.cluster.delete("orders");
+        fixture.cluster.topic("orders", 6);
+        bob.repeat();
+
+        bob.take(bob.repeat().get());
+        assertThat(bob.follow().names()).hasSize(6);
+    }
+
     @Test
     void aSilentMemberIsRemovedAfterItsSession() {
         settle(ann, bob);

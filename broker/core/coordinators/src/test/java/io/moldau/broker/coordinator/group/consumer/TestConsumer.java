@@ -13,6 +13,7 @@ import io.moldau.protocol.message.ConsumerGroupHeartbeatResponse;
 import io.moldau.protocol.message.ConsumerGroupHeartbeatResponse.TopicPartitions;
 import io.moldau.protocol.message.OffsetCommitRequest;
 import io.moldau.protocol.runtime.Loop;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -34,6 +35,7 @@ final class TestConsumer implements MemberClient {
     String pattern = "";
     Predicate<String> rights = topic -> true;
     boolean connected = true;
+    private int port;
 
     int epoch;
     int intervalMs;
@@ -46,6 +48,7 @@ final class TestConsumer implements MemberClient {
     final SortedSet<PartitionId> owned = new TreeSet<>();
 
     private Set<PartitionId> reported = Set.of();
+    private ConsumerGroupHeartbeatRequest last;
 
     TestConsumer(GroupFixture fixture, String id) {
         this.fixture = fixture;
@@ -89,6 +92,17 @@ final class TestConsumer implements MemberClient {
     Reply<ConsumerGroupHeartbeatResponse> send(ConsumerGroupHeartbeatRequest request) {
         reported = Set.copyOf(owned);
         sendsAll = false;
+        last = request;
+        return deliver(request);
+    }
+
+    /** Sends the last request again on a new connection, as librdkafka does after a timeout. */
+    Reply<ConsumerGroupHeartbeatResponse> repeat() {
+        port++;
+        return deliver(last);
+    }
+
+    private Reply<ConsumerGroupHeartbeatResponse> deliver(ConsumerGroupHeartbeatRequest request) {
         Reply<ConsumerGroupHeartbeatResponse> reply = new Reply<>();
         HeartbeatCall call = new HeartbeatCall(request, this);
         call.check(fixture.cluster.settings);
@@ -190,6 +204,11 @@ final class TestConsumer implements MemberClient {
     @Override
     public boolean hasRightsOf(MemberClient earlier) {
         return !hasNewRights;
+    }
+
+    @Override
+    public InetSocketAddress peer() {
+        return new InetSocketAddress(port);
     }
 
     @Override

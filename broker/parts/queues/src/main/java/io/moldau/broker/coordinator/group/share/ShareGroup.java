@@ -95,7 +95,9 @@ final class ShareGroup extends EpochGroup {
         ShareMemberValue next = reconcile(call, member, image);
         int intervalMs = intervalMs(next, settings);
         liveness.expect(memberId, intervalMs);
-        boolean tells = call.isFull() || !next.assigned().equals(member.assigned());
+        boolean hasNews = !next.assigned().equals(member.assigned());
+        boolean tells = call.isFull() || hasNews || liveness.hasReconnected(memberId, call.peer());
+        liveness.onResponse(memberId, call.peer(), hasNews);
         return new ShareGroupHeartbeatResponse(
                 0, ErrorCode.NONE.code(), null, memberId, next.epoch(), intervalMs, tells ? assignment(next) : null);
     }

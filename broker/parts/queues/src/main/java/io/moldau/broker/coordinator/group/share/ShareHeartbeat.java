@@ -7,6 +7,7 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ShareGroupHeartbeatRequest;
 import io.moldau.protocol.message.ShareGroupHeartbeatResponse;
 import io.moldau.protocol.message.ShareMemberValue;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -14,9 +15,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A ShareGroupHeartbeat request. Members leave out what has not changed since their last one.
  *
+ * @param peer the client's end of the request's connection
  * @param isConnected whether the connection of the request is still open; any thread
  */
-public record ShareHeartbeat(ShareGroupHeartbeatRequest request, GroupCaller caller, BooleanSupplier isConnected) {
+public record ShareHeartbeat(
+        ShareGroupHeartbeatRequest request, GroupCaller caller, InetSocketAddress peer, BooleanSupplier isConnected) {
     private static final int JOINS = 0;
     private static final int LEAVES = -1;
 

@@ -33,6 +33,7 @@ import io.moldau.protocol.message.ShareGroupDescribeResponse.DescribedGroup;
 import io.moldau.protocol.message.ShareGroupHeartbeatRequest;
 import io.moldau.protocol.message.ShareGroupHeartbeatResponse;
 import io.moldau.protocol.message.ShareGroupHeartbeatResponse.TopicPartitions;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -60,6 +61,7 @@ class ShareGroupsTest {
         final String id;
         int epoch;
         int intervalMs;
+        int port;
         boolean isConnected = true;
         List<String> partitions = List.of();
 
@@ -69,7 +71,10 @@ class ShareGroupsTest {
 
         Reply<ShareGroupHeartbeatResponse> send(int sentEpoch, List<String> topics) {
             var call = new ShareHeartbeat(
-                    new ShareGroupHeartbeatRequest(GROUP, id, sentEpoch, null, topics), CALLER, () -> isConnected);
+                    new ShareGroupHeartbeatRequest(GROUP, id, sentEpoch, null, topics),
+                    CALLER,
+                    new InetSocketAddress(port),
+                    () -> isConnected);
             call.check();
             Reply<ShareGroupHeartbeatResponse> reply = new Reply<>();
             fixture.loop.call(() -> ShareGroups.of(fixture.shard).heartbeat(call, reply));
@@ -250,6 +255,15 @@ class ShareGroupsTest {
         assertThat(ann.call(1, null)).isEqualTo(ErrorCode.FENCED_MEMBER_EPOCH);
         assertThat(ann.beat()).isEqualTo(NONE);
         assertThat(ann.epoch).isEqualTo(4);
+    }
+
+    @Test
+    void aMemberThatRepeatsItsRequestOnANewConnectionGetsTheLostAssignment() {
+        ann.join();
+        bob.join();
+        var lost = ann.send(ann.epoch, null).get().assignment();
+        ann.port++;
+        assertThat(ann.send(ann.epoch, null).get().assignment()).isNotNull().isEqualTo(lost);
     }
 
     @Test
