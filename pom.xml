@@ -104,7 +104,7 @@
     <!-- Libraries such as H2 and the JDK translate messages that tests compare. -->
     <test.locale>-Duser.language=en -Duser.country=US</test.locale>
     <!-- Most test JVMs live for seconds: the optimising compiler and the bytecode verifier cost them more than they give. -->
-    <light.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</light.jvm>
+    <light.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=16 -XX:Tier3BackEdgeThreshold=5000 -XX:MetaspaceSize=200m -XX:ReservedCodeCacheSize=160m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</light.jvm>
     <test.jvm>${light.jvm}</test.jvm>
     <!-- How many JVMs share the tests of a module: two where nothing else can be built meanwhile. -->
     <test.forks>1</test.forks>
