@@ -18,7 +18,6 @@ import java.util.function.LongFunction;
 /** Runs the seeds that the system properties name; {@link SimulationTest} lists them. */
 final class Seeds {
 
-    private static final long FROM = Long.getLong("sim.from", 1);
     private static final int ONE_QUORUM_IN = Integer.getInteger("sim.quorum.every", 11);
     private static final long MINUTES = Long.getLong("sim.minutes", 0);
     static final int MAX_FAULTS = Integer.getInteger("sim.faults", Integer.MAX_VALUE);
@@ -44,12 +43,14 @@ final class Seeds {
 
     private static void runMany(String name, int seeds, LongFunction<Run> ofSeed)
             throws InterruptedException, ExecutionException {
+        long from = Long.getLong("sim.from", 1);
+        long startCpuMs = cpuMs();
         Runtime jvm = Runtime.getRuntime();
         int threads = (int) Math.min(jvm.availableProcessors(), jvm.maxMemory() / HEAP_BYTES_PER_RUN);
         long startNs = System.nanoTime();
         long endNs = startNs + TimeUnit.MINUTES.toNanos(MINUTES);
         ExecutorService pool = Executors.newFixedThreadPool(threads);
-        AtomicLong next = new AtomicLong(FROM);
+        AtomicLong next = new AtomicLong(from);
         AtomicLong events = new AtomicLong();
         Queue<Long> stranded = new ConcurrentLinkedQueue<>();
         Queue<FailedRunException> failed = new ConcurrentLinkedQueue<>();
@@ -58,7 +59,7 @@ final class Seeds {
             results.add(pool.submit(() -> {
                 int runs = 0;
                 for (long seed = next.getAndIncrement();
-                        MINUTES > 0 ? System.nanoTime() < endNs : seed < FROM + seeds;
+                        MINUTES > 0 ? System.nanoTime() < endNs : seed < from + seeds;
                         seed = next.getAndIncrement()) {
                     Run simulation = ofSeed.apply(seed);
                     try {
@@ -85,7 +86,7 @@ final class Seeds {
         System.out.printf(
                 "%s: %d seeds from %d on, %d events,  %.0f per minute, %d ms of CPU each;"
                         + " %d runs ended early: the whole ISR of a partition had lost writes%n",
-                name, runs, FROM, events.get(), runs / minutes, cpuMs() / runs, stranded.size());
+                name, runs, from, events.get(), runs / minutes, (cpuMs() - startCpuMs) / runs, stranded.size());
         if (!failed.isEmpty()) {
             throw failed.element();
         }

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(QuietLog.class)
 class SimulationTest {
 
-    private static final int SEEDS = Integer.getInteger("sim.seeds", 1_000);
     private static final int TIERED_EVERY = 17;
     private static final int SHARED_EVERY = 19;
 
@@ -30,7 +29,7 @@ class SimulationTest {
     void noSeedBreaksAnInvariant() throws InterruptedException, ExecutionException {
         Seeds.run(
                 "SimulationTest",
-                SEEDS,
+                Integer.getInteger("sim.seeds", 1_000),
                 seed -> seed % SHARED_EVERY == 0 ? new ShareSimulation(seed) : simulation(seed));
     }
 

@@ -17,7 +17,7 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/** The JVM of one test class. Its exit status is an {@link Outcome}. */
+/** The run of one test class. In a JVM of its own, the exit status is an {@link Outcome}. */
 public final class ClassRun implements TestExecutionListener {
 
     /** The property with the tag expression that selects the tests. */
@@ -38,15 +38,21 @@ public final class ClassRun implements TestExecutionListener {
 
     /** The arguments are the class, and a file that gets its failed and skipped tests. */
     public static void main(String[] args) throws IOException {
-        ClassRun run = new ClassRun(new PrintStream(args[1], StandardCharsets.UTF_8));
-        LauncherFactory.create()
-                .execute(
-                        LauncherDiscoveryRequestBuilder.request()
-                                .selectors(DiscoverySelectors.selectClass(args[0]))
-                                .filters(TagFilter.includeTags(System.getProperty(TAGS)))
-                                .build(),
-                        run);
-        System.exit(run.end().exitStatus);
+        System.exit(run(args[0], args[1]).exitStatus);
+    }
+
+    static Outcome run(String className, String reportFile) throws IOException {
+        try (PrintStream report = new PrintStream(reportFile, StandardCharsets.UTF_8)) {
+            ClassRun run = new ClassRun(report);
+            LauncherFactory.create()
+                    .execute(
+                            LauncherDiscoveryRequestBuilder.request()
+                                    .selectors(DiscoverySelectors.selectClass(className))
+                                    .filters(TagFilter.includeTags(System.getProperty(TAGS)))
+                                    .build(),
+                            run);
+            return run.end();
+        }
     }
 
     private synchronized Outcome end() {

@@ -8,6 +8,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -22,6 +25,7 @@ final class Forks implements Schedule.Runner {
     private final Sources sources;
     private final List<String> givenOptions;
     private final List<String> failures = new CopyOnWriteArrayList<>();
+    private final Queue<SharedJvm> idle = new ConcurrentLinkedQueue<>();
 
     Forks(Path root, List<String> givenOptions) throws IOException {
         this.systemTests = root.resolve("system-tests");
@@ -35,22 +39,16 @@ final class Forks implements Schedule.Runner {
         Source source = sources.named(entry.name());
         String stem = entry.name() + (attempt == 1 ? "" : "-again");
         Path report = Files.writeString(logs.resolve(stem + ".report"), "");
-        ProcessBuilder builder = new ProcessBuilder(command(entry, source, report))
-                .directory(source.module().toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(logs.resolve(stem + ".log").toFile());
-        builder.environment().put("LANGUAGE", "C"); // as in bin/moldau
+        Path log = logs.resolve(stem + ".log");
         long startNs = System.nanoTime();
-        Process jvm = builder.start();
-        boolean hasEnded = jvm.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
+        Optional<Outcome> ended = entry.isSimulated() && source.module().equals(systemTests)
+                ? runShared(entry, source, report, log, limit)
+                : runAlone(entry, source, report, log, limit);
         List<String> lines = new ArrayList<>(Files.readAllLines(report));
         Outcome outcome;
-        if (hasEnded) {
-            outcome = Outcome.ofExit(jvm.exitValue());
+        if (ended.isPresent()) {
+            outcome = ended.get();
         } else {
-            List<ProcessHandle> children = jvm.descendants().toList();
-            jvm.destroyForcibly().waitFor();
-            children.forEach(ProcessHandle::destroyForcibly);
             boolean hasFailed = lines.stream().anyMatch(line -> line.startsWith(Outcome.FAILED.name()));
             outcome = hasFailed ? Outcome.FAILED : Outcome.OUT_OF_TIME;
             lines.add("killed at its limit");
@@ -72,7 +70,40 @@ final class Forks implements Schedule.Runner {
         return String.join("", failures);
     }
 
-    private List<String> command(Entry entry, Source source, Path report) throws IOException {
+    private Optional<Outcome> runAlone(Entry entry, Source source, Path report, Path log, Duration limit)
+            throws IOException, InterruptedException {
+        Process jvm = jvm(
+                        entry, source, entry.options(), ClassRun.class.getName(), source.className(), report.toString())
+                .redirectOutput(log.toFile())
+                .start();
+        if (jvm.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+            return Optional.of(Outcome.ofExit(jvm.exitValue()));
+        }
+        List<ProcessHandle> children = jvm.descendants().toList();
+        jvm.destroyForcibly().waitFor();
+        children.forEach(ProcessHandle::destroyForcibly);
+        return Optional.empty();
+    }
+
+    private Optional<Outcome> runShared(Entry entry, Source source, Path report, Path log, Duration limit)
+            throws IOException {
+        SharedJvm jvm = idle.poll();
+        if (jvm == null) {
+            jvm = new SharedJvm(jvm(entry, source, List.of("@../.ci/optimised.options"), SharedJvm.class.getName())
+                    .start());
+        }
+        List<String> properties = new ArrayList<>(entry.options());
+        givenOptions.stream().filter(option -> option.startsWith("-D")).forEach(properties::add);
+        Optional<Outcome> outcome = jvm.run(source.className(), properties, report, log, limit);
+        if (outcome.equals(Optional.of(Outcome.PASSED))) {
+            idle.add(jvm);
+        } else {
+            jvm.kill(); // what a failed class leaves behind must not fail the next
+        }
+        return outcome;
+    }
+
+    private ProcessBuilder jvm(Entry entry, Source source, List<String> options, String... program) throws IOException {
         List<String> line = new ArrayList<>();
         if (entry.isSimulated()) {
             line.addAll(List.of("nice", "-n", "19")); // only real processes have timeouts to meet
@@ -86,7 +117,7 @@ final class Forks implements Schedule.Runner {
             line.add("-Dlogback.configurationFile=logback-clients.xml");
         }
         line.add("-D" + ClassRun.TAGS + "=" + (entry.isTimed() ? "timed" : "chaos & !timed"));
-        line.addAll(entry.options());
+        line.addAll(options);
         line.addAll(givenOptions);
         String classPath = System.getProperty("java.class.path");
         if (!source.module().equals(systemTests)) {
@@ -97,7 +128,11 @@ final class Forks implements Schedule.Runner {
                     classPath,
                     Files.readString(target.resolve("test.classpath")));
         }
-        line.addAll(List.of("-cp", classPath, ClassRun.class.getName(), source.className(), report.toString()));
-        return line;
+        line.addAll(List.of("-cp", classPath));
+        line.addAll(List.of(program));
+        ProcessBuilder builder =
+                new ProcessBuilder(line).directory(source.module().toFile()).redirectErrorStream(true);
+        builder.environment().put("LANGUAGE", "C"); // as in bin/moldau
+        return builder;
     }
 }
