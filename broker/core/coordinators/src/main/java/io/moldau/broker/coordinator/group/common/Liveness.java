@@ -109,6 +109,11 @@ public final class Liveness {
         return !peer.equals(session(memberId).peer);
     }
 
+    /** Whether this coordinator has {@linkplain #onResponse responded} to a member. */
+    public boolean wasAnswered(String memberId) {
+        return session(memberId).peer != null;
+    }
+
     /** Whether this coordinator's last response to a member has changed its partitions. */
     public boolean hadNews(String memberId) {
         return session(memberId).hadNews;

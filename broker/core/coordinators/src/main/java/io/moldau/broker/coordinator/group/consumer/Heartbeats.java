@@ -111,13 +111,16 @@ final class Heartbeats {
         }
         Set<PartitionId> owned = call.owned();
         String formerId = null;
+        InetSocketAddress peer = call.client().peer();
+        boolean hasReconnected = false;
         boolean lacksResponse = false;
         if (call.joins()) {
             formerId = formerId(group, memberId, request.instanceId());
         } else {
-            group.member(memberId, request.instanceId());
-            lacksResponse = owned == null && mayLackResponse(group, call);
-            if (!lacksResponse) {
+            boolean wasClassic = group.member(memberId, request.instanceId()).classicMemberMetadata() != null;
+            hasReconnected = !wasClassic && group.liveness().hasReconnected(memberId, peer);
+            lacksResponse = hasReconnected && !call.isFull() && mayLackResponse(group, request);
+            if (!lacksResponse || owned != null) {
                 checkEpoch(stored.assignment(memberId), request.memberEpoch(), owned);
             }
         }
@@ -133,14 +136,12 @@ final class Heartbeats {
         group.targets().update();
         MemberAssignment before = stored.assignment(memberId);
         // A further step could revoke a partition of which the member has never heard, and it would never confirm that.
-        MemberAssignment held =
-                lacksResponse && !resubscribed ? before : group.reconcile(memberId, owned, resubscribed);
+        MemberAssignment held = lacksResponse ? before : group.reconcile(memberId, owned, resubscribed);
         int intervalMs = HeartbeatInterval.intervalMs(group, memberId, settings.heartbeatIntervalMs());
         group.liveness().expect(memberId, intervalMs);
-        InetSocketAddress peer = call.client().peer();
         boolean hasNews = !held.assigned().equals(before.assigned())
                 || (lacksResponse && group.liveness().hadNews(memberId));
-        boolean tells = call.isFull() || hasNews || group.liveness().hasReconnected(memberId, peer);
+        boolean tells = call.isFull() || hasNews || hasReconnected;
         group.liveness().onResponse(memberId, peer, hasNews);
         return new ConsumerGroupHeartbeatResponse(
                 0, ErrorCode.NONE.code(), null, memberId, held.epoch(), intervalMs, tells ? assignment(held) : null);
@@ -148,15 +149,17 @@ final class Heartbeats {
 
     /**
      * librdkafka awaits a response for one heartbeat interval, which is short during a handover. It then reconnects and
-     * repeats the request as it was, where other clients send all fields. The previous epoch is safe, because a member
+     * goes on as if nothing was lost, where other clients send all fields. The previous epoch is safe, because a member
      * enters the next only after it has given up what it had to.
      */
-    private static boolean mayLackResponse(ConsumerGroup group, HeartbeatCall call) {
-        String memberId = call.request().memberId();
-        int epoch = call.request().memberEpoch();
+    private static boolean mayLackResponse(ConsumerGroup group, ConsumerGroupHeartbeatRequest request) {
+        String memberId = request.memberId();
         MemberAssignment held = group.stored().assignment(memberId);
-        return group.liveness().hasReconnected(memberId, call.client().peer())
-                && (epoch == held.epoch() ? group.liveness().hadNews(memberId) : isPrevious(epoch, held));
+        if (request.memberEpoch() != held.epoch()) {
+            return isPrevious(request.memberEpoch(), held);
+        }
+        return request.topicPartitions() == null
+                && (group.liveness().hadNews(memberId) || !group.liveness().wasAnswered(memberId));
     }
 
     private static boolean isPrevious(int epoch, MemberAssignment held) {

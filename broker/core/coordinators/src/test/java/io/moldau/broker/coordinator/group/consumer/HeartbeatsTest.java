@@ -114,13 +114,16 @@ class HeartbeatsTest extends ConsumerFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aMemberThatRepeatsItsRequestHearsOfARevocationAndOfReleasedPartitions(boolean failsOver) {
+    @ValueSource(strings = {"nobody", "ann", "bob"})
+    void aMemberThatRepeatsItsRequestHearsOfARevocationAndOfReleasedPartitions(String meetsFailover) {
         ann.follow().follow();
         bob.follow();
         for (TestConsumer member : List.of(ann, bob)) {
+            if (member == bob && meetsFailover.equals("ann")) {
+                bob.beat(); // the first response of the next coordinator takes no step
+            }
             member.send();
-            if (failsOver) {
+            if (member.id.equals(meetsFailover)) {
                 fixture.failOver();
             }
             assertThat(member.take(member.repeat().get())).isEqualTo(ErrorCode.NONE);
@@ -143,7 +146,36 @@ class HeartbeatsTest extends ConsumerFixture {
     }
 
     @Test
-    void noHandoverWaitsForAMemberToRevokeWhatItNeverHeardOf() {
+    void aMemberMayConfirmARevocationAnyNumberOfTimes() {
+        ann.follow().follow();
+        bob.follow();
+        ann.beat();
+        ann.revoke();
+        ann.send();
+        new TestConsumer(fixture, "kim").follow();
+        ann.repeat();
+
+        assertThat(ann.take(ann.repeat().get())).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void aMemberThatHasLostAResponseMayDropItsTopic() {
+        fixture.cluster.topic("other", 1);
+        bob.subscribe(List.of("other"), "").follow();
+        settle(ann.subscribe(List.of("orders", "other"), ""), bob);
+        bob.leave(-1);
+        ann.send();
+        ann.port++;
+        ann.take(ann.send(ann.request().subscribedTopicNames(List.of("orders")).build())
+                .get());
+
+        settle(ann, bob);
+        assertThat(bob.names()).containsExactly("other-0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noHandoverWaitsForAMemberToRevokeWhatItNeverHeardOf(boolean failsOver) {
         ann.follow();
         bob.follow();
         ann.follow();
@@ -152,6 +184,9 @@ class HeartbeatsTest extends ConsumerFixture {
         fixture.cluster.delete("orders");
         fixture.cluster.topic("orders", 6);
         bob.repeat();
+        if (failsOver) {
+            fixture.failOver();
+        }
 
         bob.take(bob.repeat().get());
         assertThat(bob.follow().names()).hasSize(6);

@@ -35,7 +35,7 @@ final class TestConsumer implements MemberClient {
     String pattern = "";
     Predicate<String> rights = topic -> true;
     boolean connected = true;
-    private int port;
+    int port;
 
     int epoch;
     int intervalMs;
@@ -96,7 +96,7 @@ final class TestConsumer implements MemberClient {
         return deliver(request);
     }
 
-    /** Sends the last request again on a new connection, as librdkafka does after a timeout. */
+    /** Sends the last fields again on a new connection, as librdkafka does after a timeout. */
     Reply<ConsumerGroupHeartbeatResponse> repeat() {
         port++;
         return deliver(last);
