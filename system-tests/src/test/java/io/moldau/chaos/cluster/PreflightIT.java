@@ -204,11 +204,15 @@ class PreflightIT {
         for (String path : ZKUtil.listSubTreeBFS(zooKeeper, "/")) {
             state.put(path, String.valueOf(zooKeeper.exists(path, false)));
         }
-        try (Stream<Path> files = Files.walk(cluster.broker(1).data())) {
-            for (Path file : files.skip(1)
-                    .filter(path -> !path.toString().contains("-offset-checkpoint"))
-                    .toList()) {
-                state.put(file.toString(), Files.size(file) + " " + Files.getLastModifiedTime(file));
+        // A walk of the whole directory fails if Kafka renames a checkpoint meanwhile.
+        try (var entries = Files.newDirectoryStream(
+                cluster.broker(1).data(), path -> !path.toString().contains("-offset-checkpoint"))) {
+            for (Path entry : entries) {
+                try (Stream<Path> files = Files.walk(entry)) {
+                    for (Path file : files.toList()) {
+                        state.put(file.toString(), Files.size(file) + " " + Files.getLastModifiedTime(file));
+                    }
+                }
             }
         }
         return state;
