@@ -137,7 +137,7 @@ final class TierGraph {
                 broker.ports().machine().disks().stream().map(Disk::name).toList();
         ZooKeeperConfig zooKeeper = broker.config().zooKeeper();
         String store = zooKeeper.embedded()
-                ? broker.config().quorum().voters() + " in " + logDirs
+                ? broker.config().quorum().voters().toString()
                 : zooKeeper.servers() + zooKeeper.chroot();
         return new Site(broker.id(), bucket.name().replaceAll("/+$", ""), address.toString(), store, logDirs);
     }

@@ -3,14 +3,13 @@ package io.moldau.broker.tier.bucket;
 import java.net.URI;
 import java.util.Collections;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Where a broker runs: the facts that a restart keeps, and that an operator changes to run a copy. Immutable.
  *
  * @param bucket the name under which the broker knows the bucket
  * @param address that it advertises to other brokers
- * @param store the address of the metadata store, and its directories if the broker's disks have it
+ * @param store the address of the metadata store
  * @param logDirs the paths of its log directories
  */
 public record Site(int broker, String bucket, String address, String store, List<String> logDirs) {
@@ -20,10 +19,7 @@ public record Site(int broker, String bucket, String address, String store, List
      * may be a link or a second mount point.
      */
     public boolean continues(List<Site> recorded) {
-        // No peer can vouch for a sole broker with a new address, store or disk.
-        int allowed = recorded.size() == 1 ? 1 : 0;
-        return recorded.isEmpty()
-                || recorded.stream().anyMatch(each -> each.broker == broker && changesSince(each) <= allowed);
+        return recorded.isEmpty() || recorded.stream().anyMatch(each -> each.broker == broker && isRestartOf(each));
     }
 
     /** As with {@code moldau dev}: a copy of such a directory has its own bucket, so the ports say nothing. */
@@ -39,15 +35,13 @@ public record Site(int broker, String bucket, String address, String store, List
         return path.substring(0, path.lastIndexOf('/') + 1);
     }
 
-    private long changesSince(Site before) {
+    /** One change is enough for a copy: a cloned machine may differ only in its address. */
+    private boolean isRestartOf(Site before) {
         if (logDirs.equals(before.logDirs) && isSelfContained() && before.isSelfContained()) {
-            return 0;
+            return true;
         }
-        return Stream.of(
-                        !address.equals(before.address),
-                        !store.equals(before.store),
-                        Collections.disjoint(logDirs, before.logDirs))
-                .filter(changed -> changed)
-                .count();
+        return address.equals(before.address)
+                && store.equals(before.store)
+                && !Collections.disjoint(logDirs, before.logDirs);
     }
 }

@@ -12,30 +12,23 @@ class SiteTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
-        "a restart,              1, s3://b, b1, zk,    /a /b, true,  true",
-        "one new disk,           1, s3://b, b1, zk,    /a /c, true,  true",
-        "a moved bucket,         1, s3://c, b1, zk,    /a /b, true,  true",
-        "a copy with an alias,   1, s3://c, c1, other, /c,    false, false",
-        "a new address,          1, s3://b, c1, zk,    /a /b, true,  false",
-        "a new store,            1, s3://b, b1, other, /a /b, true,  false",
-        "new paths,              1, s3://b, b1, zk,    /c,    true,  false",
-        "a copy on another host, 1, s3://b, c1, other, /a /b, false, false",
-        "a copy on this host,    1, s3://b, b1, other, /c,    false, false",
-        "a new broker,           3, s3://b, b3, zk,    /a /b, false, false"
+        "a restart,              1, s3://b, b1, zk,    /a /b, true",
+        "one new disk,           1, s3://b, b1, zk,    /a /c, true",
+        "a moved bucket,         1, s3://c, b1, zk,    /a /b, true",
+        "a copy with an alias,   1, s3://c, c1, other, /c,    false",
+        "a new address,          1, s3://b, c1, zk,    /a /b, false",
+        "a new store,            1, s3://b, b1, other, /a /b, false",
+        "new paths,              1, s3://b, b1, zk,    /c,    false",
+        "a copy on another host, 1, s3://b, c1, other, /a /b, false",
+        "a copy on this host,    1, s3://b, b1, other, /c,    false",
+        "a new broker,           3, s3://b, b3, zk,    /a /b, false"
     })
     void continuesTheCluster(
-            String name,
-            int id,
-            String bucket,
-            String address,
-            String store,
-            String dirs,
-            boolean alone,
-            boolean ofTwo) {
+            String name, int id, String bucket, String address, String store, String dirs, boolean continues) {
         var site = new Site(id, bucket, address, store, List.of(dirs.split(" ")));
 
-        assertThat(site.continues(List.of(FIRST))).isEqualTo(alone);
-        assertThat(site.continues(List.of(FIRST, SECOND))).isEqualTo(ofTwo);
+        assertThat(site.continues(List.of(FIRST))).isEqualTo(continues);
+        assertThat(site.continues(List.of(FIRST, SECOND))).isEqualTo(continues);
     }
 
     @ParameterizedTest(name = "{0}")
