@@ -55,12 +55,18 @@ class SlowOldConsumerIT {
     private static final int FETCHES = 100;
     private static final int OFFSETS_APART = 7;
 
-    /** A connection stops reading once 1 MiB is unsent, so it has at most three responses; pools round their sizes up. */
+    /** A connection stops reading once 1 MiB is unsent, so it has at most three responses. */
     private static final long MAX_BYTES_EACH = 6 << 20;
 
+    /** Dead objects that a full collection leaves in place, and a pool's spare chunks, belong to no consumer. */
     @RegisterExtension
     static final BrokerFixture BROKER = BrokerFixture.of(
-            BrokerKind.MOLDAU, broker -> broker.withJvmOptions("-Xmx256m", "-XX:NativeMemoryTracking=summary"));
+            BrokerKind.MOLDAU,
+            broker -> broker.withJvmOptions(
+                    "-Xmx256m",
+                    "-XX:NativeMemoryTracking=summary",
+                    "-XX:MarkSweepAlwaysCompactCount=1",
+                    "-Dio.netty.allocator.type=unpooled"));
 
     @ParameterizedTest
     @CsvSource({"none,0", "lz4,3"})
@@ -95,18 +101,26 @@ class SlowOldConsumerIT {
         }
     }
 
-    /** The topic has the name of its codec. */
+    /** The topic has the name of its codec. Its batches are full, because their sizes decide those of the responses. */
     private static void fill(String codec) throws Exception {
         try (Admin admin = BROKER.admin()) {
             new Topics(admin, BROKER.bootstrap()).create(Map.of(codec, Map.of()));
         }
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", BROKER.bootstrap(), "compression.type", codec, "batch.size", 500_000);
+        Map<String, Object> settings = Map.of(
+                "bootstrap.servers",
+                BROKER.bootstrap(),
+                "compression.type",
+                codec,
+                "batch.size",
+                500_000,
+                "linger.ms",
+                60_000);
         try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
             List<Future<?>> sent = new ArrayList<>();
             for (int offset = 0; offset < RECORDS; offset++) {
                 sent.add(producer.send(new ProducerRecord<>(codec, value(offset))));
             }
+            producer.flush();
             for (Future<?> one : sent) {
                 one.get();
             }
