@@ -55,7 +55,7 @@ public final class UncleanRecovery {
         Map<TopicPartition, Integer> leaders = new LinkedHashMap<>();
         for (TopicPartition key : partitions) {
             PartitionImage partition = Reassignment.find(image, key);
-            if (partition != null && (isComplete(image, partition) || hasWaited.test(key))) {
+            if (partition != null && (isComplete(image, key, partition, logs) || hasWaited.test(key))) {
                 elect(image, key, partition, logs).ifPresent(next -> {
                     changes.add(key, partition, next);
                     leaders.put(key, next.leader());
@@ -112,10 +112,13 @@ public final class UncleanRecovery {
 
     /**
      * Whether no replica is missing. After a power cut the controller may see the sessions of the brokers end one after
-     * the other: it then removes replicas from the ISR although they have all committed records.
+     * the other: it then removes replicas from the ISR although they have all committed records. A log in a failed
+     * directory may have them too, and come back with a restart of its broker.
      */
-    private static boolean isComplete(ClusterImage image, PartitionImage partition) {
-        return partition.replicas().stream().allMatch(image::isLive);
+    private static boolean isComplete(ClusterImage image, TopicPartition key, PartitionImage partition, LogEnds logs) {
+        IntPredicate canServe = image.canServe(key.topic(), key.partition());
+        return partition.replicas().stream()
+                .allMatch(id -> canServe.test(id) || LogEnd.NONE.equals(logs.of(image, id, key)));
     }
 
     /**

@@ -124,6 +124,19 @@ class UncleanRecoveryTest {
                 .containsExactlyElementsOf(ids(leader));
     }
 
+    /** Broker 2 may have been in sync until its directory failed, and the others may have lost their last records. */
+    @ParameterizedTest(name = "broker 2 says {0}, has waited {1}: leader {2}")
+    @CsvSource({"failed,false,''", "failed,true,3", "none,false,3"})
+    void aFailedLogDirectoryIsWaitedForLikeAMissingBroker(String answer, boolean hasWaited, String leader) {
+        ClusterImage image = image("", "1 3", "1 2 3", new ReplicasReported(2, List.of(KEY), false));
+        LogEnds logs = logs(image, "1=4/80 3=4/90 2=" + answer, 1);
+
+        assertThat(UncleanRecovery.decide(image, List.of(KEY), logs, key -> hasWaited)
+                        .answer()
+                        .values())
+                .containsExactlyElementsOf(ids(leader));
+    }
+
     @ParameterizedTest(name = "logs {0}: leader epoch {1}")
     @CsvSource({
         "1=4/90 2=5/80 3=4/70,6",
