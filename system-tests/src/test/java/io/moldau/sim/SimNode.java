@@ -13,6 +13,7 @@ import io.moldau.config.RemoteConfig;
 import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.security.system.SystemSecurity;
+import io.moldau.sim.client.SimTransactions;
 import io.moldau.sim.disk.SimDisk;
 import io.moldau.sim.runtime.SimClock;
 import io.moldau.sim.runtime.SimLoop;
@@ -58,6 +59,7 @@ public final class SimNode {
             Map.entry("min.insync.replicas", MIN_ISR),
             Map.entry("offsets.topic.num.partitions", Integer.toString(World.OFFSET_PARTITIONS)),
             Map.entry("offsets.topic.segment.bytes", "4096"),
+            Map.entry("transaction.max.timeout.ms", Integer.toString(SimTransactions.TRANSACTION_TIMEOUT_MS)),
             Map.entry("transaction.state.log.num.partitions", "1"),
             Map.entry("transaction.state.log.segment.bytes", "4096"),
             Map.entry("offsets.commit.timeout.ms", "1500"),

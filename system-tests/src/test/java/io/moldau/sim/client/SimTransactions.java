@@ -56,6 +56,9 @@ import java.util.stream.IntStream;
  */
 public final class SimTransactions {
 
+    /** Longer than all jumps of a run's clocks: as in Kafka, a transaction expires by the wall clock. */
+    public static final int TRANSACTION_TIMEOUT_MS = 86_400_000;
+
     private static final String ID = "transactions";
     private static final byte TRANSACTION = 1;
     private static final int BATCHED_COORDINATORS = 4;
@@ -63,7 +66,6 @@ public final class SimTransactions {
     private static final int JOINING_PRODUCE_VERSION = 12;
     private static final int NEXT_EPOCH_END_VERSION = 5;
     private static final int TIMEOUT_MS = 2_000;
-    private static final int TRANSACTION_TIMEOUT_MS = 600_000;
     private static final int MAX_PAUSE_MS = 60;
     private static final int FORGETS_EVERY = 5;
     private static final int NONE = -1;
