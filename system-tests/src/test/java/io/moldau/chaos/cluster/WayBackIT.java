@@ -32,6 +32,7 @@ import org.apache.kafka.clients.admin.CreateDelegationTokenOptions;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -106,6 +107,7 @@ class WayBackIT {
         Files.move(moldau.data().resolve(OFFSETS + 0), directory.resolve("removed"));
         startKafka(OLDEST);
         second.stop();
+        awaitSoleLeader();
         assertNothingIsLost(OLDEST);
         kafka.kill9();
         moldau.assertNoDefect();
@@ -262,6 +264,21 @@ class WayBackIT {
         eventually(() -> {
             run("topic describe orders");
             run("cluster health");
+        });
+    }
+
+    /**
+     * A controller that stops may not have named its successors yet. Kafka's admin client never asks again for a
+     * coordinator that has left the cluster.
+     */
+    private void awaitSoleLeader() {
+        eventually(() -> {
+            try (Admin admin = admin(bootstrap())) {
+                var topics = admin.describeTopics(List.of("__consumer_offsets", "__transaction_state"));
+                assertThat(topics.allTopicNames().get().values())
+                        .flatExtracting(TopicDescription::partitions)
+                        .allMatch(each -> each.leader() != null && each.leader().id() == 1);
+            }
         });
     }
 
