@@ -260,6 +260,9 @@ public final class FetchHandler implements PermittingHandler<FetchRequest, Boole
         int version = request.header().apiVersion();
         Reader reader = reader(request, body, version);
         boolean ofReplica = reader instanceof Reader.Replica;
+        if (reader instanceof Reader.Replica follower && body.sessionEpoch() == FetchSessionEpoch.FULL) {
+            sessions.closeSupersededBy(follower);
+        }
         FetchPlan plan =
                 FetchPlan.of(owner.sessions(), version, request.identity().principal(), ofReplica, body);
         FetchSession session = plan.session();

@@ -103,6 +103,10 @@ final class FetchOperation {
         read();
     }
 
+    Reader reader() {
+        return reader;
+    }
+
     /** Stops waiting because the client has disconnected; on the session's loop. */
     void cancel() {
         mayWait = false;

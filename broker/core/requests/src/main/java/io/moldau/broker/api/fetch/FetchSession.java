@@ -3,6 +3,7 @@ package io.moldau.broker.api.fetch;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.ReadResult;
+import io.moldau.broker.partition.Reader;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ErrorCode;
@@ -18,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +59,12 @@ final class FetchSession {
 
     /** The fetch in flight. */
     private @Nullable FetchOperation operation;
+
+    /** The session's loop as the latest fetch has it. It refers to that request, so no shard may keep it. */
+    private volatile @Nullable Loop loop;
+
+    /** Null before the first fetch. */
+    private @Nullable Reader lastReader;
 
     /** Whether the session ends when no fetch is in flight. */
     private boolean closed;
@@ -101,6 +109,14 @@ final class FetchSession {
 
     boolean isOfReplica() {
         return ofReplica;
+    }
+
+    /** Whether an earlier registration of this follower's broker has fetched last. */
+    boolean isSupersededBy(Reader.Replica follower) {
+        return lastReader instanceof Reader.Replica last
+                && last.brokerId() == follower.brokerId()
+                && last.brokerEpoch() >= 0
+                && last.brokerEpoch() < follower.brokerEpoch();
     }
 
     long lastUsedMs() {
@@ -163,6 +179,8 @@ final class FetchSession {
             Access access,
             Map<FetchTarget, ReadResult> results) {
         operation = begun;
+        loop = sessionLoop;
+        lastReader = begun.reader();
         boolean restricted = access.isRestricted() && !ofReplica;
         if (restricted && !access.decidesLike(authorized)) {
             unsettled.addAll(targets.values());
@@ -181,7 +199,7 @@ final class FetchSession {
                 results.put(target, ReadResult.failed(ErrorCode.TOPIC_AUTHORIZATION_FAILED));
                 target.leaveShard();
             } else {
-                target.moveToShard(fetchOf(partitions.shardOf(partition), sessionLoop));
+                target.moveToShard(fetchOf(partitions.shardOf(partition)));
             }
         }
         unsettled.clear();
@@ -193,13 +211,14 @@ final class FetchSession {
         return access.decidesLike(authorized) ? unsettled : targets.values();
     }
 
-    private ShardFetch fetchOf(PartitionShard shard, Loop sessionLoop) {
+    private ShardFetch fetchOf(PartitionShard shard) {
         for (ShardFetch shardFetch : shardFetches) {
             if (shardFetch.shard() == shard) {
                 return shardFetch;
             }
         }
-        ShardFetch shardFetch = new ShardFetch(shard, () -> sessionLoop.execute(this::onChange));
+        ShardFetch shardFetch =
+                new ShardFetch(shard, () -> Objects.requireNonNull(loop).execute(this::onChange));
         shardFetches.add(shardFetch);
         return shardFetch;
     }

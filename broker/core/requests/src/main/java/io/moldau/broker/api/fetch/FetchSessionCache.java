@@ -1,5 +1,6 @@
 package io.moldau.broker.api.fetch;
 
+import io.moldau.broker.partition.Reader;
 import io.moldau.protocol.api.FetchSessionEpoch;
 import io.moldau.protocol.metrics.Counters;
 import io.moldau.protocol.runtime.Clock;
@@ -47,6 +48,11 @@ public final class FetchSessionCache {
     /** The metrics of the sessions of all loops. */
     public Counters<FetchMetric> metrics() {
         return metrics;
+    }
+
+    /** Ends, on all loops, the sessions of the earlier registrations of a follower's broker. */
+    void closeSupersededBy(Reader.Replica follower) {
+        owners.forEach(owner -> owner.loop().run(() -> owner.sessions().closeSupersededBy(follower)));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.moldau.broker.api.fetch;
 
+import io.moldau.broker.partition.Reader;
 import io.moldau.protocol.api.FetchSessionEpoch;
 import io.moldau.protocol.metrics.Counters;
 import io.moldau.protocol.runtime.Clock;
@@ -78,6 +79,15 @@ final class FetchSessionCacheShard {
             metrics.add(FetchMetric.SESSIONS, -1);
             countPartitions(-session.targets().size());
         }
+    }
+
+    /** A follower that was killed has left its sessions open, with all its partitions. */
+    void closeSupersededBy(Reader.Replica follower) {
+        sessions.values().stream()
+                .filter(session -> session.isSupersededBy(follower))
+                .map(FetchSession::id)
+                .toList()
+                .forEach(this::close);
     }
 
     private void countPartitions(int change) {

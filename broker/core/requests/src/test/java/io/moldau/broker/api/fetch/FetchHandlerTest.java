@@ -20,6 +20,7 @@ import io.moldau.protocol.message.FetchResponse;
 import io.moldau.protocol.security.Identity;
 import io.moldau.protocol.wire.WireWriter;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -117,6 +118,23 @@ class FetchHandlerTest {
         served.disconnect();
 
         assertThat(ownSessions.metrics().get(FetchMetric.SESSIONS)).isZero();
+    }
+
+    @Test
+    void aRestartedFollowerEndsOnlyItsOwnEarlierSessions() {
+        ServedHandlers served = served();
+        List<Long> sessions = new ArrayList<>();
+
+        for (int[] follower : new int[][] {{2, 7}, {2, 7}, {3, 8}, {4, -1}, {4, -1}, {2, 9}, {2, 7}}) {
+            FetchRequest first = FetchRequest.builder()
+                    .replicaState(new ReplicaState(follower[0], follower[1]))
+                    .sessionEpoch(0)
+                    .build();
+            served.ask(first, FetchResponse.class);
+            sessions.add(ownSessions.metrics().get(FetchMetric.SESSIONS));
+        }
+
+        assertThat(sessions).containsExactly(1L, 2L, 3L, 4L, 5L, 4L, 5L);
     }
 
     @Test
