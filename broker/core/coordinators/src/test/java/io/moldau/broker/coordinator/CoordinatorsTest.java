@@ -242,6 +242,7 @@ class CoordinatorsTest {
     @Test
     void fewRecordsAreCheckpointedAfterTheInterval() {
         lead(1);
+        broker.scheduler.advance(PartitionFixture.MAX_LAG_MS); // until the checks of lag rest
         int timersOfAnIdleLog = broker.scheduler.pending();
         registerMany(3);
         assertThat(checkpointFiles()).isEmpty();

@@ -39,11 +39,21 @@ final class LeaderState {
     /** Whether another in-sync replica is about to lead. Records that it lacks then are lost. */
     private boolean handingOver;
 
-    /** Begins the epoch at the end of the log. */
-    LeaderState(Leader leader, Log log, PartitionPorts ports, ParkedRequests parked) {
+    private final Runnable onLagPossible;
+
+    /** Whether {@link #checkLag} has ended the checks. */
+    private boolean resting;
+
+    /**
+     * Begins the epoch at the end of the log.
+     *
+     * @param onLagPossible runs when {@link #checkLag} is needed again
+     */
+    LeaderState(Leader leader, Log log, PartitionPorts ports, ParkedRequests parked, Runnable onLagPossible) {
         this.ports = ports;
         this.log = log;
         this.parked = parked;
+        this.onLagPossible = onLagPossible;
         this.isr = new IsrState(leader);
         this.negotiation = new IsrNegotiation(isr, log, ports, this::onIsrSettled);
         this.epochStartOffset = log.endOffset();
@@ -256,6 +266,9 @@ final class LeaderState {
             throw new IllegalArgumentException(replica + " is no follower of " + log.partition());
         }
         progress.fetched(replica, offset, logStartOffset, log.endOffset(), ports.nowMs());
+        if (offset < log.endOffset()) {
+            wake();
+        }
         if (!isr.mayContain(replica.brokerId()) && mayJoin(replica.brokerId(), offset) && negotiation.mayPropose()) {
             List<Integer> larger = new ArrayList<>(role().isr());
             larger.add(replica.brokerId());
@@ -292,13 +305,36 @@ final class LeaderState {
     /** Called before each append. */
     void beforeAppend() {
         if (hasFollowers()) {
+            wake();
             long nowMs = ports.nowMs();
             followers.values().forEach(progress -> progress.beforeAppend(log.endOffset(), nowMs));
         }
     }
 
-    /** Proposes an ISR without the followers that have lagged for too long. */
-    void maybeShrinkIsr() {
+    private void wake() {
+        if (resting) {
+            resting = false;
+            onLagPossible.run();
+        }
+    }
+
+    /**
+     * Proposes an ISR without the followers that have lagged for too long.
+     *
+     * @return whether this must be repeated. Time alone changes nothing for a follower that has all records
+     */
+    boolean checkLag() {
+        long nowMs = ports.nowMs();
+        // First: the high watermark must not wait for a follower that counts as gone here, and its replies may append.
+        resting = followers.entrySet().stream()
+                .allMatch(each -> each.getValue().endOffset() >= log.endOffset()
+                        || (!isr.mayContain(each.getKey()) && lags(each.getKey(), nowMs)));
+        maybeShrinkIsr();
+        advanceHighWatermark(); // a follower that was about to join may have fallen silent
+        return !resting;
+    }
+
+    private void maybeShrinkIsr() {
         long nowMs = ports.nowMs();
         List<Integer> members = role().isr();
         List<Integer> remaining =

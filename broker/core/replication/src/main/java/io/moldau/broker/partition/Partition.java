@@ -226,7 +226,12 @@ public final class Partition {
         log.startEpoch(assigned.leaderEpoch());
         continuity().onLeaderAt(log.endOffset());
         followerLog.leaderStart().onLeading();
-        LeaderState leader = new LeaderState(assigned.asLeader(), log, ports, parked);
+        LeaderState leader = new LeaderState(
+                assigned.asLeader(),
+                log,
+                ports,
+                parked,
+                () -> ports.onLagPossible().accept(this));
         leadership = leader;
         long highWatermark = log.highWatermark();
         ports.info(
@@ -237,7 +242,7 @@ public final class Partition {
                         + ", replicas " + StateChanges.ids(assigned.replicas()) + ", partition epoch "
                         + assigned.partitionEpoch());
         if (leader.hasFollowers()) {
-            ports.onLeading().accept(this);
+            ports.onLagPossible().accept(this);
         }
         leader.onIsrSettled();
         parked.wakeFetches();
@@ -314,16 +319,10 @@ public final class Partition {
     /**
      * Proposes an ISR without the followers that lag.
      *
-     * @return whether there are followers, so that this must be repeated
+     * @return whether this must be repeated
      */
     boolean checkFollowerLag() {
-        LeaderState leader = leadership;
-        if (leader == null || !leader.hasFollowers()) {
-            return false;
-        }
-        leader.maybeShrinkIsr();
-        leader.advanceHighWatermark(); // a follower that was about to join may have fallen silent
-        return true;
+        return leadership != null && leadership.checkLag();
     }
 
     /** The write path of this partition; appends fail unless this replica leads. */

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
  * @param observer notified of every role that a partition takes
  * @param metrics counts for all partitions of the broker
  * @param onParked runs when a reply waits, so that its deadline is checked
- * @param onLeading runs when a partition leads followers, so that their lag is checked
+ * @param onLagPossible runs when a leader has followers that may fall behind, so that their lag is checked
  */
 record PartitionPorts(
         int brokerId,
@@ -28,7 +28,7 @@ record PartitionPorts(
         RoleObserver observer,
         PartitionMetrics metrics,
         Consumer<Partition> onParked,
-        Consumer<Partition> onLeading) {
+        Consumer<Partition> onLagPossible) {
 
     /** The prefix of log lines about a change of a partition: the broker, the leader epoch and offset. */
     String position(Log log, int leaderEpoch) {

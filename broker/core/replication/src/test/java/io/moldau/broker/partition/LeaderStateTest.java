@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader and what it concludes from its followers' fetches; the followers and the controller are the test's. */
 class LeaderStateTest {
@@ -117,6 +119,26 @@ class LeaderStateTest {
         fixture.scheduler.advance(MAX_LAG_MS + ROUND_MS);
 
         assertThat(error(waiting)).isEqualTo(ErrorCode.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theChecksOfLagRestUntilAFollowerIsBehind(boolean byAppend) {
+        lead(0, BROKER, TWO);
+        append(1);
+        fetch(TWO, 1);
+        int timers = fixture.scheduler.pending();
+        fixture.scheduler.advance(2 * MAX_LAG_MS);
+        assertThat(fixture.scheduler.pending()).isEqualTo(timers - 1);
+
+        if (byAppend) {
+            append(1);
+        } else {
+            fetch(TWO, 0); // it has set its log aside
+        }
+        fixture.scheduler.advance(MAX_LAG_MS + ROUND_MS);
+
+        assertThat(fixture.controller.open()).containsExactly(List.of(BROKER));
     }
 
     @Test
