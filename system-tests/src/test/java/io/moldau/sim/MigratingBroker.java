@@ -6,6 +6,7 @@ import io.moldau.config.Endpoint;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.controller.active.Controller;
 import io.moldau.controller.active.ControllerContext;
+import io.moldau.controller.active.StandbyTopics;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.membership.BrokerLifecycle;
 import io.moldau.controller.membership.BrokerRegistrar;
@@ -86,7 +87,8 @@ final class MigratingBroker {
                 Map.of(),
                 new Alarms(),
                 topic -> false,
-                false));
+                false,
+                StandbyTopics.NONE));
         BrokerLifecycle membership = new BrokerLifecycle(store, loop, process.newChance());
         if (kinds.length == 1) {
             membership.listenToMigrations(errors::add);

@@ -318,6 +318,7 @@ final class Simulation extends Run {
         await(() -> world.operator().isDone() || isAnyStranded(), SETTLE_LIMIT_MS, world.operator());
         awaitSettled(() -> world.store().unsettled().stream().allMatch(this::isStranded), "all replicas are in sync");
         awaitSettled(world.replicas()::useStoredSettings, "all replicas use the stored settings");
+        world.awaitStoredMetadata(SETTLE_LIMIT_MS);
     }
 
     /** Checks the condition at intervals, as each check takes long. */

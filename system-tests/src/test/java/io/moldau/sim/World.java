@@ -13,8 +13,10 @@ import io.moldau.sim.bucket.SimObjectStore;
 import io.moldau.sim.check.AcknowledgedRecords;
 import io.moldau.sim.check.CommittedTransactions;
 import io.moldau.sim.check.Invariants;
+import io.moldau.sim.check.MetadataRules;
 import io.moldau.sim.check.OwnerRules;
 import io.moldau.sim.check.ReadRules;
+import io.moldau.sim.check.Rule;
 import io.moldau.sim.client.Consumption;
 import io.moldau.sim.client.SimCommitter;
 import io.moldau.sim.client.SimFeatures;
@@ -500,6 +502,23 @@ public final class World {
         }
         invariants.reviewAcknowledged();
         checks.forEach(Runnable::run);
+    }
+
+    /** Runs until every broker that serves has the stored state of each partition, in all its fields. */
+    void awaitStoredMetadata(long limitMs) {
+        long endMs = timeline.nowMs() + limitMs;
+        for (SimNode node : nodes) {
+            for (Broker broker = node.broker(); broker != null; broker = node.broker()) {
+                Optional<String> difference =
+                        MetadataRules.difference(zooKeeper().tree(), broker.image());
+                if (difference.isEmpty()) {
+                    break;
+                } else if (timeline.nowMs() > endMs) {
+                    throw Rule.METADATA_IS_STORED.broken(node, difference.get());
+                }
+                runFor(100);
+            }
+        }
     }
 
     /** Runs, at the end of a run, the checks that take too long to run after each event. */

@@ -153,7 +153,7 @@ final class ActiveController implements Publisher.Listener {
      *
      * @param configs a view of all settings; once this controller is ready, changes come through {@link #onConfig}
      */
-    void begin(Map<ConfigEntity, Map<String, String>> configs, StandbyTopics standby) {
+    void begin(Map<ConfigEntity, Map<String, String>> configs) {
         MetadataStore store = context.store();
         context.publisher().open(this);
         BrokerReader.read(
@@ -161,10 +161,8 @@ final class ActiveController implements Publisher.Listener {
                 MetadataStore.NO_WATCH,
                 reads.then(brokers -> store.children(
                         StorePaths.DELETE_TOPICS,
-                        reads.then(deleting -> store.children(
-                                StorePaths.TOPICS,
-                                reads.then(names -> standby.take(
-                                        names, reads.then(topics -> onRead(brokers, deleting, configs, topics)))))))));
+                        reads.then(deleting -> new TopicTakeOver(reads, elected, context.standby())
+                                .begin(brokers, topics -> onRead(brokers, deleting, configs, topics))))));
     }
 
     void end() {

@@ -72,8 +72,6 @@ public final class Controller {
     /** Whether the connection to the store is lost: then no decision can be stored. */
     private boolean suspended;
 
-    private StandbyTopics standby;
-
     private long lastAbortMs;
     private int abortsInARow;
 
@@ -90,7 +88,6 @@ public final class Controller {
         this.hangs = hangs;
         this.context = context;
         this.deletesTopics = deletesTopics;
-        this.standby = new StandbyTopics(context.store(), context.loop());
         this.election = new Election(context.store(), context.clock(), context.brokerId(), new Election.Listener() {
             @Override
             public void onElected(ElectedEpoch elected) {
@@ -101,7 +98,6 @@ public final class Controller {
             public void onResigned() {
                 end();
                 deletionWaiters.clear();
-                standby.standBy();
             }
 
             @Override
@@ -133,7 +129,6 @@ public final class Controller {
         context.loop().assertOnLoop();
         hangs.ifPresent(HangWatch::join);
         election.join();
-        standby.standBy();
     }
 
     /** To be called with each event of the session with the store, on the loop. */
@@ -143,8 +138,6 @@ public final class Controller {
         if (event instanceof SessionEvent.Lost) {
             hangs.ifPresent(HangWatch::onSessionEnd);
             election.onSessionEnd();
-            standby.onSessionEnd();
-            standby = new StandbyTopics(context.store(), context.loop());
         } else if (event instanceof SessionEvent.Resumed) {
             election.recheck();
             renew();
@@ -382,7 +375,7 @@ public final class Controller {
     private void begin(ElectedEpoch elected) {
         end();
         active = new ActiveController(context, elected, deletesTopics, deletionWaiters, metrics, hangs, this::onBroken);
-        active.begin(Collections.unmodifiableMap(configs), standby);
+        active.begin(Collections.unmodifiableMap(configs));
     }
 
     private void end() {

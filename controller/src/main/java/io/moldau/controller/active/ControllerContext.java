@@ -22,6 +22,7 @@ import java.util.random.RandomGenerator;
  * @param kafkaHasNoId whether Kafka's brokers are known to keep the topic of this name without an id, as they do with an
  *     inter-broker protocol below 2.8
  * @param hasBucket whether this broker has tiered storage: any topic may then have a directory in the bucket
+ * @param standby what this broker knows before it is the controller
  */
 public record ControllerContext(
         MetadataStore store,
@@ -35,4 +36,5 @@ public record ControllerContext(
         Map<String, Integer> replicationFactors,
         Alarms alarms,
         Predicate<String> kafkaHasNoId,
-        boolean hasBucket) {}
+        boolean hasBucket,
+        StandbyTopics standby) {}

@@ -2,8 +2,10 @@ package io.moldau.controller.active;
 
 import io.moldau.controller.cluster.ClusterDelta;
 import io.moldau.controller.cluster.ClusterImage;
+import io.moldau.controller.cluster.TopicDigest;
 import io.moldau.controller.policy.Decision;
 import io.moldau.controller.publish.Publisher;
+import io.moldau.controller.store.DigestNode;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.StoreError;
@@ -59,6 +61,7 @@ final class Decisions {
     private final Runnable onBroken;
     private final Deque<Event<?>> queue = new ArrayDeque<>();
     private ClusterImage image;
+    private TopicDigest digest = TopicDigest.EMPTY;
 
     /** Whether the transactions of an event are in flight. */
     private boolean busy;
@@ -68,6 +71,7 @@ final class Decisions {
 
     /**
      * @param epochVersion the version of the node with the controller epoch after this election
+     * @param image without topics
      * @param onApplied runs after each change of the image was published
      * @param onBroken runs once if the epoch is aborted
      */
@@ -246,12 +250,16 @@ final class Decisions {
                 decision.ops().size(),
                 decision.changes().size());
         StoreOp fence = new StoreOp.Check(StorePaths.CONTROLLER_EPOCH, epochVersion);
-        Persistence.store(store, fence, decision.ops(), outcome -> {
+        ClusterDelta delta = ClusterDelta.on(image, decision.changes());
+        ClusterImage next = delta.apply(image);
+        TopicDigest nextDigest = digest.after(image, delta, next);
+        Persistence.store(store, fence, digestWrite(next, nextDigest), decision.ops(), outcome -> {
             if (ended) {
                 event.abandon();
             } else if (outcome.isDone()) {
                 deleteLeftovers(fence, decision.leftovers());
-                apply(event, decision);
+                digest = nextDigest;
+                apply(event, decision, delta, next);
                 metrics.handling(event.kind()).record((clock.nanos() - startNs) / 1_000);
             } else if (event.isRequest() && isLostRace(decision, outcome)) {
                 retry(event, outcome);
@@ -264,6 +272,14 @@ final class Decisions {
                 abortEpoch(event, outcome);
             }
         });
+    }
+
+    private Optional<StoreOp> digestWrite(ClusterImage next, TopicDigest nextDigest) {
+        if (nextDigest.equals(digest)) {
+            return Optional.empty();
+        }
+        DigestNode node = new DigestNode(next.controllerId(), next.controllerEpoch(), nextDigest);
+        return Optional.of(StoreOp.set(DigestNode.PATH, node.encode(), StoreOp.ANY_VERSION));
     }
 
     /** One transaction each, because a node that was deleted before would fail all others. */
@@ -301,13 +317,13 @@ final class Decisions {
         next();
     }
 
-    private <R> void apply(Event<R> event, Decision<R> decision) {
+    private <R> void apply(Event<R> event, Decision<R> decision, ClusterDelta delta, ClusterImage next) {
         busy = false;
         if (!decision.changes().isEmpty()) {
             StateChangeLog.log(image, decision.changes(), metrics::countUncleanElection);
-            ClusterDelta delta = ClusterDelta.on(image, decision.changes());
-            image = delta.apply(image);
-            publisher.publish(image, delta);
+            ClusterImage before = image;
+            image = next;
+            publisher.publish(before, delta, next);
         }
         ContainedLoop.contain(() -> event.callback().accept(Optional.of(decision.answer())), failure -> {
             loop.onContained("the answer of " + event.name(), failure);

@@ -9,6 +9,7 @@ import io.moldau.controller.store.TransactionSize;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ final class Persistence {
 
     private final MetadataStore store;
     private final StoreOp fence;
+    private final Optional<StoreOp> digest;
     private final Queue<List<StoreOp>> waiting;
     private final Consumer<Outcome<Boolean>> done;
     private int inFlight;
@@ -44,10 +46,19 @@ final class Persistence {
 
     private boolean ended;
 
-    private Persistence(MetadataStore store, StoreOp fence, List<StoreOp> ops, Consumer<Outcome<Boolean>> done) {
+    private Persistence(
+            MetadataStore store,
+            StoreOp fence,
+            Optional<StoreOp> digest,
+            List<StoreOp> ops,
+            Consumer<Outcome<Boolean>> done) {
         this.store = store;
         this.fence = fence;
+        this.digest = digest;
         this.waiting = new ArrayDeque<>(TransactionSize.split(ops));
+        if (ops.isEmpty() && digest.isPresent()) {
+            waiting.add(ops);
+        }
         this.done = done;
     }
 
@@ -55,11 +66,17 @@ final class Persistence {
      * Stores a decision.
      *
      * @param fence fails each transaction as soon as another controller is elected
+     * @param digest joins every transaction, since any of them may be the only one that succeeds
      * @param done receives the outcome once: success of all transactions, or the first failure, after which others may
      *     have succeeded
      */
-    static void store(MetadataStore store, StoreOp fence, List<StoreOp> ops, Consumer<Outcome<Boolean>> done) {
-        new Persistence(store, fence, ops, done).advance();
+    static void store(
+            MetadataStore store,
+            StoreOp fence,
+            Optional<StoreOp> digest,
+            List<StoreOp> ops,
+            Consumer<Outcome<Boolean>> done) {
+        new Persistence(store, fence, digest, ops, done).advance();
     }
 
     private void advance() {
@@ -77,9 +94,10 @@ final class Persistence {
     }
 
     private void send(List<StoreOp> transaction) {
-        List<StoreOp> fenced = new ArrayList<>(transaction.size() + 1);
+        List<StoreOp> fenced = new ArrayList<>(transaction.size() + 2);
         fenced.add(fence);
         fenced.addAll(transaction);
+        digest.ifPresent(fenced::add);
         independent = isIndependent(transaction);
         inFlight++;
         store.commit(fenced, this::onOutcome);

@@ -38,6 +38,9 @@ public interface BrokerChannel {
      */
     void send(int brokerId, ApiMessage request, Consumer<ApiMessage> onResponse);
 
+    /** Puts a shorter request with the same effect in the place of this very one, if that still waits. A channel may ignore this. */
+    default void replace(int brokerId, ApiMessage request, ApiMessage shorter) {}
+
     /**
      * Checks whether a broker accepts connections.
      *

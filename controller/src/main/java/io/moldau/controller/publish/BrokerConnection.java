@@ -82,6 +82,10 @@ final class BrokerConnection implements ReconnectingChannel.Listener {
         sendNext();
     }
 
+    void replace(ApiMessage request, ApiMessage shorter) {
+        outbox.replace(request, shorter);
+    }
+
     /** Closes the connection; the callbacks of pending requests never run. */
     void close() {
         closed = true;

@@ -4,6 +4,7 @@ import io.moldau.controller.cluster.BrokerLists;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.controller.cluster.LeaderAndIsr;
+import io.moldau.controller.cluster.LeaderRecoveryState;
 import io.moldau.controller.cluster.PartitionImage;
 import io.moldau.controller.cluster.TopicImage;
 import io.moldau.protocol.api.TopicPartition;
@@ -109,6 +110,28 @@ final class BrokerMessages {
                 .build();
     }
 
+    /** A builder with the content of a request that this controller has made; it asks for no digest. */
+    static UpdateMetadataRequest.Builder copyOf(UpdateMetadataRequest request) {
+        return UpdateMetadataRequest.builder()
+                .controllerId(request.controllerId())
+                .controllerEpoch(request.controllerEpoch())
+                .brokerEpoch(request.brokerEpoch())
+                .topicStates(request.topicStates())
+                .liveBrokers(request.liveBrokers())
+                .sequence(request.sequence())
+                .firstSequence(request.firstSequence());
+    }
+
+    /** A builder with the content of a request that this controller has made. */
+    static LeaderAndIsrRequest.Builder copyOf(LeaderAndIsrRequest request) {
+        return LeaderAndIsrRequest.builder()
+                .controllerId(request.controllerId())
+                .controllerEpoch(request.controllerEpoch())
+                .brokerEpoch(request.brokerEpoch())
+                .topicStates(request.topicStates())
+                .liveLeaders(request.liveLeaders());
+    }
+
     /** Stops the broker's replicas of a topic that is being deleted, and with {@code delete} deletes their logs. */
     StopReplicaRequest deleteReplicas(BrokerRegistration to, TopicImage topic, boolean delete) {
         List<StopReplicaPartitionState> states = topic.partitions().values().stream()
@@ -168,6 +191,12 @@ final class BrokerMessages {
                 .leaderEpoch(deleting ? DURING_DELETE : state.leaderEpoch())
                 .isr(state.isr())
                 .zkVersion(state.partitionEpoch())
+                .uncleanEpoch(state.uncleanEpoch())
+                .restartEpoch(state.restartEpoch())
+                .isRecovering(state.recoveryState() == LeaderRecoveryState.RECOVERING)
+                .lastInSync(state.lastInSync())
+                .addingReplicas(partition.assignment().adding())
+                .removingReplicas(partition.assignment().removing())
                 .replicas(partition.replicas())
                 .offlineReplicas(BrokerLists.filter(
                         partition.replicas(),

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  *       offline. All brokers then receive UpdateMetadata for these.
  *   <li>A broker in controlled shutdown receives StopReplica for all partitions that it does not lead, so that it stops
  *       fetching.
- *   <li>When the live brokers, their addresses or the controller change, all brokers receive UpdateMetadata, if need be without
- *       partitions. A new controller begins with such a request, because a broker follows only leaders that it knows.
+ *   <li>When the live brokers or their addresses change, all brokers receive UpdateMetadata, if need be without
+ *       partitions.
  * </ul>
  *
  * Partitions that never had a leader are in no request.
@@ -88,9 +88,7 @@ final class BrokerUpdates {
     }
 
     private void collect(ClusterChange change) {
-        if (change instanceof ClusterChange.ControllerElected
-                || change instanceof ClusterChange.BrokerGone
-                || change instanceof ClusterChange.BrokerReaddressed) {
+        if (change instanceof ClusterChange.BrokerGone || change instanceof ClusterChange.BrokerReaddressed) {
             brokersChanged = true;
         } else if (change instanceof ClusterChange.BrokerAppeared broker) {
             brokersChanged = true;
@@ -184,10 +182,10 @@ final class BrokerUpdates {
         byBroker.forEach((broker, states) -> roles.computeIfAbsent(broker, first -> new ArrayList<>())
                 .add(new LeaderAndIsrTopicState(topic.name(), topic.id(), states)));
         if (!ofChanged.isEmpty()) {
-            changedStates.add(new UpdateMetadataTopicState(topic.name(), topic.id(), ofChanged));
+            changedStates.add(new UpdateMetadataTopicState(topic.name(), topic.id(), ofChanged, topic.znodeVersion()));
         }
         if (!ofAll.isEmpty()) {
-            allStates.add(new UpdateMetadataTopicState(topic.name(), topic.id(), ofAll));
+            allStates.add(new UpdateMetadataTopicState(topic.name(), topic.id(), ofAll, topic.znodeVersion()));
         }
     }
 

@@ -91,6 +91,14 @@ public final class NetworkChannel implements BrokerChannel {
     }
 
     @Override
+    public void replace(int brokerId, ApiMessage request, ApiMessage shorter) {
+        BrokerConnection connection = connections.get(brokerId);
+        if (connection != null) {
+            connection.replace(request, shorter);
+        }
+    }
+
+    @Override
     public void probe(BrokerRegistration broker, Consumer<ProbeResult> onResult) {
         Optional<Endpoint> endpoint = endpoint(broker);
         if (endpoint.isEmpty()) {

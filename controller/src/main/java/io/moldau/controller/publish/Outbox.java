@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,15 @@ final class Outbox {
     /** Requeues an unanswered request at the front. */
     void putBack(PendingRequest request) {
         waiting.addFirst(request);
+    }
+
+    /** See {@link BrokerChannel#replace}. */
+    void replace(ApiMessage request, ApiMessage shorter) {
+        waiting = waiting.stream()
+                .map(each -> each.request() == request
+                        ? new PendingRequest(shorter, each.sinceNs(), each.onResponse())
+                        : each)
+                .collect(Collectors.toCollection(ArrayDeque::new));
     }
 
     int size() {

@@ -1,6 +1,7 @@
 package io.moldau.controller.publish;
 
 import io.moldau.controller.cluster.BrokerRegistration;
+import io.moldau.controller.cluster.ClusterChange;
 import io.moldau.controller.cluster.ClusterDelta;
 import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.controller.cluster.TopicImage;
@@ -12,11 +13,14 @@ import io.moldau.protocol.message.LeaderAndIsrResponse;
 import io.moldau.protocol.message.StopReplicaResponse;
 import io.moldau.protocol.message.UpdateMetadataRequest;
 import io.moldau.protocol.message.UpdateMetadataResponse;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +48,12 @@ public final class Publisher {
     /** For each live broker, the number of its first UpdateMetadata since it last counted as dead. */
     private final Map<Integer, Long> firstSequences = new HashMap<>();
 
+    /** The brokers that a new controller has asked for their digests, until it publishes the topics. */
+    private final Map<Integer, CatchUp> awaitingTopics = new HashMap<>();
+
+    /** What the brokers that left last may still hold. Only one image is kept, since a broker may never return. */
+    private @Nullable ClusterImage beforeDeparture;
+
     /** Receives, on the controller's loop, answers of brokers and refused connections. */
     public interface Listener {
 
@@ -68,16 +78,78 @@ public final class Publisher {
         listener = toNotify;
     }
 
-    /** Sends a delta to every broker that it concerns; {@code image} is the one after it. */
-    public void publish(ClusterImage image, ClusterDelta delta) {
+    /** Sends a delta to every broker that it concerns; it leads from {@code before} to {@code image}. */
+    public void publish(ClusterImage before, ClusterDelta delta, ClusterImage image) {
         channel.connect(image.brokers().values(), listener::onRefused);
         firstSequences.keySet().retainAll(image.brokers().keySet());
-        for (BrokerUpdates.Message message : BrokerUpdates.of(image, delta, brokerListener)) {
-            channel.send(
-                    message.broker().id(),
-                    numbered(message.broker(), message.request()),
-                    response -> onResponse(message.broker(), response));
+        if (image.controllerEpoch() != before.controllerEpoch()) {
+            // The first delta has no topics, so the question says all that is new.
+            image.brokers().values().forEach(broker -> awaitingTopics.put(broker.id(), askForDigest(image, broker)));
+            return;
         }
+        Map<Integer, UnaryOperator<ApiMessage>> shorteners =
+                awaitingTopics.isEmpty() ? catchUpReturned(before, image) : catchUpAll(delta, image);
+        for (BrokerUpdates.Message message : BrokerUpdates.of(image, delta, brokerListener)) {
+            BrokerRegistration broker = message.broker();
+            ApiMessage request = shorteners
+                    .getOrDefault(broker.id(), UnaryOperator.identity())
+                    .apply(numbered(broker, message.request()));
+            channel.send(broker.id(), request, response -> onResponse(broker, response));
+        }
+        if (!image.brokers().keySet().containsAll(before.brokers().keySet())) {
+            beforeDeparture = before;
+        }
+    }
+
+    /** The brokers may hold the topics as this controller has found them, before its elections. */
+    private Map<Integer, UnaryOperator<ApiMessage>> catchUpAll(ClusterDelta delta, ClusterImage image) {
+        List<TopicImage> found = new ArrayList<>();
+        for (ClusterChange change : delta.changes()) {
+            if (change instanceof ClusterChange.TopicSet set) {
+                found.add(set.topic());
+            }
+        }
+        Difference difference = new Difference(found, image.deleting(), image);
+        Map<Integer, UnaryOperator<ApiMessage>> shorteners = new HashMap<>();
+        awaitingTopics.forEach((id, catchUp) -> shorteners.put(id, request -> catchUp.shorten(request, difference)));
+        awaitingTopics.clear();
+        return shorteners;
+    }
+
+    /** A broker that has kept its registration has kept its image. No digest covers offline replicas. */
+    private Map<Integer, UnaryOperator<ApiMessage>> catchUpReturned(ClusterImage before, ClusterImage image) {
+        ClusterImage left = beforeDeparture;
+        if (left == null) {
+            return Map.of();
+        }
+        Map<Integer, UnaryOperator<ApiMessage>> shorteners = new HashMap<>();
+        for (BrokerRegistration broker : image.brokers().values()) {
+            BrokerRegistration earlier = left.brokers().get(broker.id());
+            boolean hasReturned = !before.isLive(broker.id()) && earlier != null && earlier.epoch() == broker.epoch();
+            if (hasReturned
+                    && broker.isMoldau()
+                    && left.offline().isEmpty()
+                    && image.offline().isEmpty()) {
+                Difference difference = new Difference(left.topics().values(), left.deleting(), image);
+                CatchUp catchUp = askForDigest(image, broker);
+                shorteners.put(broker.id(), request -> catchUp.shorten(request, difference));
+            }
+        }
+        if (image.brokers().keySet().containsAll(left.brokers().keySet())) {
+            beforeDeparture = null;
+        }
+        return shorteners;
+    }
+
+    /** Sends the controller and the live brokers. Kafka's brokers, and those of releases up to 0.8.0, answer without a digest. */
+    private CatchUp askForDigest(ClusterImage image, BrokerRegistration broker) {
+        CatchUp catchUp = new CatchUp(channel, broker.id());
+        UpdateMetadataRequest request = new BrokerMessages(image, brokerListener).updateMetadata(broker, List.of());
+        channel.send(broker.id(), withNumber(broker, request).wantsDigest(true).build(), response -> {
+            catchUp.onAnswer((UpdateMetadataResponse) response);
+            onResponse(broker, response);
+        });
+        return catchUp;
     }
 
     /**
@@ -87,21 +159,21 @@ public final class Publisher {
      */
     private ApiMessage numbered(BrokerRegistration to, ApiMessage request) {
         return request instanceof UpdateMetadataRequest update
-                ? UpdateMetadataRequest.builder()
-                        .controllerId(update.controllerId())
-                        .controllerEpoch(update.controllerEpoch())
-                        .brokerEpoch(update.brokerEpoch())
-                        .topicStates(update.topicStates())
-                        .liveBrokers(update.liveBrokers())
-                        .sequence(++sequence)
-                        .firstSequence(firstSequences.computeIfAbsent(to.id(), first -> sequence))
-                        .build()
+                ? withNumber(to, update).build()
                 : request;
     }
 
-    /** Sends nothing more; requests that wait are dropped, because the next controller sends the whole state. */
+    private UpdateMetadataRequest.Builder withNumber(BrokerRegistration to, UpdateMetadataRequest request) {
+        return BrokerMessages.copyOf(request)
+                .sequence(++sequence)
+                .firstSequence(firstSequences.computeIfAbsent(to.id(), first -> sequence));
+    }
+
+    /** Sends nothing more; requests that wait are dropped, because the next controller sends all that a broker lacks. */
     public void close() {
         listener = NONE;
+        awaitingTopics.clear();
+        beforeDeparture = null;
         channel.connect(List.of(), listener::onRefused);
     }
 

@@ -15,10 +15,12 @@ import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataPartitionS
 import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataTopicState;
 import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,7 @@ final class RequestMerge {
     private record Topic(String name, Uuid id) {}
 
     private final Map<Topic, Map<Integer, UpdateMetadataPartitionState>> metadata = new LinkedHashMap<>();
+    private final Map<Topic, Integer> znodeVersions = new HashMap<>();
 
     /** By name, then by id: StopReplica names topics. */
     private final Map<String, Map<Uuid, Map<Integer, LeaderAndIsrPartitionState>>> leaderAndIsr = new LinkedHashMap<>();
@@ -79,8 +82,10 @@ final class RequestMerge {
     private void add(UpdateMetadataRequest request) {
         lastMetadata = request;
         for (UpdateMetadataTopicState topic : request.topicStates()) {
-            Map<Integer, UpdateMetadataPartitionState> states = metadata.computeIfAbsent(
-                    new Topic(topic.topicName(), topic.topicId()), key -> new LinkedHashMap<>());
+            Topic key = new Topic(topic.topicName(), topic.topicId());
+            znodeVersions.put(key, topic.znodeVersion());
+            Map<Integer, UpdateMetadataPartitionState> states =
+                    metadata.computeIfAbsent(key, first -> new LinkedHashMap<>());
             topic.partitionStates().forEach(state -> states.put(state.partitionIndex(), state));
         }
     }
@@ -155,17 +160,12 @@ final class RequestMerge {
 
     private UpdateMetadataRequest mergedMetadata(UpdateMetadataRequest last) {
         List<UpdateMetadataTopicState> topics = new ArrayList<>(metadata.size());
-        metadata.forEach((topic, states) ->
-                topics.add(new UpdateMetadataTopicState(topic.name(), topic.id(), List.copyOf(states.values()))));
-        return UpdateMetadataRequest.builder()
-                .controllerId(last.controllerId())
-                .controllerEpoch(last.controllerEpoch())
-                .brokerEpoch(last.brokerEpoch())
-                .topicStates(topics)
-                .liveBrokers(last.liveBrokers())
-                .sequence(last.sequence())
-                .firstSequence(last.firstSequence())
-                .build();
+        metadata.forEach((topic, states) -> topics.add(new UpdateMetadataTopicState(
+                topic.name(),
+                topic.id(),
+                List.copyOf(states.values()),
+                Objects.requireNonNull(znodeVersions.get(topic)))));
+        return BrokerMessages.copyOf(last).topicStates(topics).build();
     }
 
     private LeaderAndIsrRequest mergedLeaderAndIsr(LeaderAndIsrRequest last) {
@@ -175,10 +175,7 @@ final class RequestMerge {
                 topics.add(new LeaderAndIsrTopicState(name, id, List.copyOf(states.values())));
             }
         }));
-        return LeaderAndIsrRequest.builder()
-                .controllerId(last.controllerId())
-                .controllerEpoch(last.controllerEpoch())
-                .brokerEpoch(last.brokerEpoch())
+        return BrokerMessages.copyOf(last)
                 .topicStates(topics)
                 .liveLeaders(List.copyOf(leaders.values()))
                 .build();

@@ -70,7 +70,8 @@ abstract class ControllerScene {
                     Map.of("grown", 3),
                     alarms,
                     topic -> kafkaHasNoIds,
-                    hasBucket));
+                    hasBucket,
+                    StandbyTopics.NONE));
             this.configs = new ConfigFeed(store, controller::onConfig);
             BrokerNode node = new BrokerNode(
                     List.of(new Endpoint("PLAINTEXT", SecurityProtocol.PLAINTEXT, "host" + id, 9092)),

@@ -3,6 +3,7 @@ package io.moldau.controller.active;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.controller.cluster.LeaderAndIsr;
+import io.moldau.controller.store.DigestNode;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.OpResult;
 import io.moldau.controller.store.Outcome;
@@ -84,7 +85,7 @@ class PersistenceTest {
     }
 
     private void store(List<StoreOp> ops) {
-        Persistence.store(store, FENCE, ops, outcomes::add);
+        Persistence.store(store, FENCE, Optional.empty(), ops, outcomes::add);
     }
 
     @Test
@@ -150,6 +151,16 @@ class PersistenceTest {
                 .singleElement()
                 .satisfies(outcome ->
                         assertThat(outcome.failedWith(StoreError.BAD_VERSION)).isTrue());
+    }
+
+    @Test
+    void everyTransactionWritesTheDigestEvenIfItHasNothingElse() {
+        StoreOp digest = StoreOp.set(DigestNode.PATH, StoreOp.NO_DATA, StoreOp.ANY_VERSION);
+
+        Persistence.store(store, FENCE, Optional.of(digest), leaderships(0, 3_000), outcomes::add);
+        Persistence.store(store, FENCE, Optional.of(digest), List.of(), outcomes::add);
+
+        assertThat(store.sent).hasSize(4).allMatch(ops -> ops.contains(digest));
     }
 
     @Test

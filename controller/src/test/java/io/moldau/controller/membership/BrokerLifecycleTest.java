@@ -6,6 +6,7 @@ import io.moldau.config.Endpoint;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.controller.active.Controller;
 import io.moldau.controller.active.ControllerContext;
+import io.moldau.controller.active.StandbyTopics;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.policy.LeaderPolicy;
 import io.moldau.controller.publish.BrokerChannel;
@@ -56,7 +57,8 @@ class BrokerLifecycleTest extends StoreFixture {
                 Map.of(),
                 new Alarms(),
                 topic -> false,
-                false));
+                false,
+                StandbyTopics.NONE));
         BrokerRegistrar registrar = new BrokerRegistrar(session, loop, 1, node("a"), PATIENCE_MS, new Alarms());
         lifecycle.join(registrar, controller, registrations::add);
         scheduler.runReady();

@@ -159,7 +159,8 @@ class NetworkChannelTest {
     void aRequestIsRepeatedUntilTheAclsOfItsBrokerAllowIt() {
         broker.on(
                 ApiKey.UPDATE_METADATA,
-                (request, header) -> new UpdateMetadataResponse(ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()));
+                (request, header) ->
+                        new UpdateMetadataResponse(ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code(), List.of()));
         connect(registration(1));
         send(1);
         send(2);

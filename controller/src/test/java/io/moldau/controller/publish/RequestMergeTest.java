@@ -50,7 +50,8 @@ class RequestMergeTest {
                         List.of(UpdateMetadataPartitionState.builder()
                                 .partitionIndex(partition)
                                 .leader(leader)
-                                .build()))))
+                                .build()),
+                        0)))
                 .liveBrokers(brokers)
                 .build();
     }

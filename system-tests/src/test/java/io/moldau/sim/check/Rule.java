@@ -18,6 +18,7 @@ public enum Rule {
     MAXIMAL_ISR("the stored ISR has a replica that the leader does not count as in sync"),
     COMMITTED_OFFSET_STAYS("a committed offset of a group was lost"),
     FETCHED_OFFSET_WAS_COMMITTED("a coordinator returned an offset that was never committed"),
+    METADATA_IS_STORED("a broker's metadata differs from the store after the faults"),
     ONE_OWNER("two members of a group own one partition"),
     REPLAY_IS_MEMORY("a replay of a coordinator's log differs from its memory"),
     NO_FALSE_DAMAGE("a broker considers offsets damaged although no fault has damaged them"),

@@ -31,6 +31,7 @@ import io.moldau.broker.control.LocalChannel;
 import io.moldau.broker.control.MembershipAlarms;
 import io.moldau.broker.control.ProducerIdRequests;
 import io.moldau.broker.coordinator.topics.InternalTopics;
+import io.moldau.broker.metadata.HeldTopics;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MissedDeletions;
 import io.moldau.broker.metadata.ProducerIds;
@@ -142,7 +143,8 @@ public final class ControlPlane implements Part {
                         growingTopics(config.topicCreation()),
                         ports.alarms(),
                         this::kafkaHasNoId,
-                        ports.parts().hasBucket()),
+                        ports.parts().hasBucket(),
+                        new HeldTopics(metadata)),
                 config.topicCreation().deletable(),
                 hangs);
         this.alterPartition = new AlterPartitionHandler(controller);

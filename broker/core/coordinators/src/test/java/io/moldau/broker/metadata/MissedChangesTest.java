@@ -71,7 +71,8 @@ class MissedChangesTest {
                         .leader(leader)
                         .replicas(replicas)
                         .isr(isr)
-                        .build()));
+                        .build()),
+                0);
     }
 
     private static UpdateMetadataTopicState topic(String name, int leader) {

@@ -1,5 +1,6 @@
 package io.moldau.broker.control;
 
+import io.moldau.broker.metadata.HeldTopics;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.TopicMetadata;
 import io.moldau.broker.partition.Replicas;
@@ -201,10 +202,27 @@ public final class ControllerRequests {
     private void update(UpdateMetadataRequest request, int version, Consumer<ApiMessage> respond) {
         UpdateMetadataResponse response = metadata.apply(request, version);
         if (response.errorCode() == ErrorCode.NONE.code()) {
-            replicas.deleteStrays(request, brokerId, () -> respond.accept(response));
+            replicas.deleteStrays(request, brokerId, () -> {
+                if (request.wantsDigest()) {
+                    nameDigest(respond);
+                } else {
+                    respond.accept(response);
+                }
+            });
         } else {
             respond.accept(response);
         }
+    }
+
+    /** A response without a digest asks for the whole state. */
+    private void nameDigest(Consumer<ApiMessage> respond) {
+        RoleCheck.run(
+                replicas.partitions(),
+                metadata.image(),
+                loop,
+                hasRoles -> respond.accept(UpdateMetadataResponse.builder()
+                        .digest(hasRoles ? new HeldTopics(metadata).digest().sums() : List.of())
+                        .build()));
     }
 
     private void lead(LeaderAndIsrRequest request, Consumer<ApiMessage> respond) {

@@ -55,6 +55,11 @@ public final class LocalChannel implements BrokerChannel {
     }
 
     @Override
+    public void replace(int toBroker, ApiMessage request, ApiMessage shorter) {
+        others.replace(toBroker, request, shorter);
+    }
+
+    @Override
     public void probe(BrokerRegistration broker, Consumer<ProbeResult> reached) {
         others.probe(broker, reached);
     }

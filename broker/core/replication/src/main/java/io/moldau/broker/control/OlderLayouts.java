@@ -2,6 +2,7 @@ package io.moldau.broker.control;
 
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.PartitionMetadata;
+import io.moldau.broker.metadata.TopicMetadata;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.LeaderAndIsrRequest;
@@ -99,7 +100,8 @@ final class OlderLayouts {
                 .topicStates(byTopic(
                         request.ungroupedPartitionStates(),
                         UpdateMetadataPartitionState::topicName,
-                        (name, states) -> new UpdateMetadataTopicState(name, Uuid.ZERO, states)))
+                        (name, states) ->
+                                new UpdateMetadataTopicState(name, Uuid.ZERO, states, TopicMetadata.UNKNOWN_VERSION)))
                 .liveBrokers(request.liveBrokers().stream()
                         .map(broker -> version < UpdateMetadataEndpoint.LISTENER_SINCE
                                 ? withListeners(broker, version)

@@ -206,7 +206,7 @@ public final class MetadataCache {
             TopicMetadata known = next.topic(topic.name());
             if (known != null && known.id().equals(topic.id())) {
                 next = next.without(known);
-                removed.add(new UpdateMetadataTopicState(topic.name(), topic.id(), List.of()));
+                removed.add(new UpdateMetadataTopicState(topic.name(), topic.id(), List.of(), topic.znodeVersion()));
             }
         }
         if (!removed.isEmpty()) {

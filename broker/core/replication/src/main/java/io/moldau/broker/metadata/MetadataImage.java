@@ -195,9 +195,12 @@ public record MetadataImage(
                                     partition.leaderEpoch(),
                                     lists.computeIfAbsent(partition.replicas(), List::copyOf),
                                     lists.computeIfAbsent(partition.isr(), List::copyOf),
-                                    List.copyOf(partition.offlineReplicas())));
+                                    List.copyOf(partition.offlineReplicas()),
+                                    partition.zkVersion(),
+                                    partition.controllerEpoch(),
+                                    PartitionMetadata.Details.of(partition)));
         }
-        return new TopicMetadata(state.topicName(), state.topicId(), partitions);
+        return new TopicMetadata(state.topicName(), state.topicId(), partitions, state.znodeVersion());
     }
 
     /**

@@ -6,8 +6,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.IntTreePMap;
 
-/** One topic with its partitions, in their order. */
-public record TopicMetadata(String name, Uuid id, IntTreePMap<PartitionMetadata> partitions) {
+/**
+ * One topic with its partitions, in their order.
+ *
+ * @param znodeVersion of the node with the assignment, or {@link #UNKNOWN_VERSION}
+ */
+public record TopicMetadata(String name, Uuid id, IntTreePMap<PartitionMetadata> partitions, int znodeVersion) {
+
+    /** Kafka's controller, and those of releases up to 0.8.0, do not send the version. */
+    public static final int UNKNOWN_VERSION = -1;
+
+    public TopicMetadata(String name, Uuid id, IntTreePMap<PartitionMetadata> partitions) {
+        this(name, id, partitions, UNKNOWN_VERSION);
+    }
 
     /**
      * Whether this may be the topic with that id. Controllers with an inter-broker protocol older than 2.8 send no
@@ -32,7 +43,7 @@ public record TopicMetadata(String name, Uuid id, IntTreePMap<PartitionMetadata>
                         known.partition(), known.ledBy(state.leader(), state.leaderEpoch(), List.copyOf(state.isr())));
             }
         }
-        return new TopicMetadata(name, id, next);
+        return new TopicMetadata(name, id, next, znodeVersion);
     }
 
     /** The partition with this number, or null. */

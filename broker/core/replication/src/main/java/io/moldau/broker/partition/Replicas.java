@@ -149,6 +149,10 @@ public final class Replicas {
         this.loop = loop;
     }
 
+    public Partitions partitions() {
+        return partitions;
+    }
+
     /** The partitions that have begun anew on this broker. */
     public LostLogs lostLogs() {
         return lostLogs;

@@ -88,7 +88,7 @@ class OlderLayoutsTest {
         UpdateMetadataRequest.Builder request = version < 5
                 ? UpdateMetadataRequest.builder().ungroupedPartitionStates(states)
                 : UpdateMetadataRequest.builder()
-                        .topicStates(List.of(new UpdateMetadataTopicState(ZERO.topic(), Uuid.ZERO, states)));
+                        .topicStates(List.of(new UpdateMetadataTopicState(ZERO.topic(), Uuid.ZERO, states, 0)));
         send(request.liveBrokers(List.of(two.id(2).build())).build(), version);
     }
 

@@ -330,7 +330,7 @@ public final class PartitionFixture {
         boolean[] done = new boolean[1];
         controllerLoop.execute(() -> replicas.deleteStrays(
                 UpdateMetadataRequest.builder()
-                        .topicStates(List.of(new UpdateMetadataTopicState(id.topic(), TOPIC_ID, List.of(state))))
+                        .topicStates(List.of(new UpdateMetadataTopicState(id.topic(), TOPIC_ID, List.of(state), 0)))
                         .build(),
                 brokerId,
                 () -> done[0] = true));

@@ -21,6 +21,7 @@ import io.moldau.config.RemoteConfig;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.controller.active.Controller;
 import io.moldau.controller.active.ControllerContext;
+import io.moldau.controller.active.StandbyTopics;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.membership.BrokerLifecycle;
 import io.moldau.controller.membership.BrokerRegistrar;
@@ -100,7 +101,8 @@ public final class OneBroker implements BrokerChannel {
                 Map.of(),
                 new Alarms(),
                 topic -> false,
-                false));
+                false,
+                StandbyTopics.NONE));
         forwarder = new Forwarder(
                 1,
                 LISTENER,

@@ -1,0 +1,184 @@
+package io.moldau.controller.cluster;
+
+import io.moldau.protocol.wire.Uuid;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checksums of all that the store holds about topics and partitions, by which two copies are compared without sending
+ * either. A topic's name chooses one of {@link #SLOTS} sums, so that a difference in one topic leaves most others
+ * confirmed. Topics that are being deleted do not count. Immutable.
+ *
+ * <p>The arithmetic is part of a stored format. Brokers that compute differently confirm nothing.
+ */
+public final class TopicDigest {
+
+    public static final int SLOTS = 64;
+
+    /** Of a cluster without topics. */
+    public static final TopicDigest EMPTY = new TopicDigest(new long[SLOTS]);
+
+    private final long[] sums;
+
+    private TopicDigest(long[] sums) {
+        this.sums = sums;
+    }
+
+    /** The digest with these {@link #sums}; empty unless there are {@link #SLOTS}. */
+    public static Optional<TopicDigest> of(List<Long> sums) {
+        return sums.size() == SLOTS
+                ? Optional.of(
+                        new TopicDigest(sums.stream().mapToLong(Long::longValue).toArray()))
+                : Optional.empty();
+    }
+
+    public List<Long> sums() {
+        return Arrays.stream(sums).boxed().toList();
+    }
+
+    /** Whether both copies have the same state of this topic, or both lack it. False says nothing about the topic. */
+    public boolean confirms(TopicDigest other, String topic) {
+        int slot = slotOf(topic);
+        return sums[slot] == other.sums[slot];
+    }
+
+    /** The digest of {@code next}, where this is that of {@code before}. Takes a step for each changed partition. */
+    public TopicDigest after(ClusterImage before, ClusterDelta delta, ClusterImage next) {
+        Set<String> whole = new HashSet<>();
+        Map<String, Set<Integer>> parts = new HashMap<>();
+        for (ClusterChange change : delta.changes()) {
+            if (change instanceof ClusterChange.PartitionsSet set) {
+                note(parts, set.topic(), set.partitions());
+            } else if (change instanceof ClusterChange.IsrSet set) {
+                note(parts, set.topic(), set.partitions());
+            } else if (change instanceof ClusterChange.AssignmentStored stored) {
+                note(parts, stored.topic(), List.of());
+            } else if (change instanceof ClusterChange.TopicSet set) {
+                whole.add(set.topic().name());
+            } else if (change instanceof ClusterChange.DeletionRequested requested) {
+                whole.add(requested.topic());
+            } else if (change instanceof ClusterChange.TopicDeleted deleted) {
+                whole.add(deleted.topic());
+            }
+        }
+        parts.keySet().removeAll(whole);
+        long[] changed = sums.clone();
+        whole.forEach(name -> changed[slotOf(name)] += sumOf(next, name, null) - sumOf(before, name, null));
+        parts.forEach(
+                (name, numbers) -> changed[slotOf(name)] += sumOf(next, name, numbers) - sumOf(before, name, numbers));
+        return new TopicDigest(changed);
+    }
+
+    private static void note(Map<String, Set<Integer>> parts, String topic, List<PartitionImage> partitions) {
+        Set<Integer> numbers = parts.computeIfAbsent(topic, first -> new HashSet<>());
+        partitions.forEach(partition -> numbers.add(partition.partition()));
+    }
+
+    /** @param numbers the partitions that count; null for all */
+    private static long sumOf(ClusterImage image, String name, @Nullable Set<Integer> numbers) {
+        TopicImage topic = image.topic(name);
+        if (topic == null || image.deleting().contains(name)) {
+            return 0;
+        }
+        Iterable<PartitionImage> partitions = numbers == null
+                ? topic.partitions().values()
+                : numbers.stream()
+                        .map(topic.partitions()::get)
+                        .filter(Objects::nonNull)
+                        .toList();
+        return sumOf(name, topic.id(), topic.znodeVersion(), partitions);
+    }
+
+    private static long sumOf(String name, Uuid id, int znodeVersion, Iterable<PartitionImage> partitions) {
+        long seed = mix(mix(mix(0, name.hashCode()), id.mostSignificantBits()), id.leastSignificantBits());
+        long sum = mix(seed, znodeVersion);
+        for (PartitionImage partition : partitions) {
+            sum += hashOf(seed, partition);
+        }
+        return sum;
+    }
+
+    private static long hashOf(long seed, PartitionImage partition) {
+        long hash = mix(seed, partition.partition());
+        hash = mix(hash, partition.replicas());
+        hash = mix(hash, partition.assignment().adding());
+        hash = mix(hash, partition.assignment().removing());
+        LeaderAndIsr state = partition.leadership();
+        if (state == null) {
+            return hash;
+        }
+        hash = mix(hash, state.leader());
+        hash = mix(hash, state.leaderEpoch());
+        hash = mix(hash, state.isr());
+        hash = mix(hash, state.recoveryState().id());
+        hash = mix(hash, state.partitionEpoch());
+        hash = mix(hash, state.controllerEpoch());
+        hash = mix(hash, state.lastInSync());
+        hash = mix(hash, state.uncleanEpoch());
+        return mix(hash, state.restartEpoch());
+    }
+
+    private static long mix(long hash, List<Integer> brokers) {
+        long mixed = mix(hash, brokers.size());
+        for (int i = 0; i < brokers.size(); i++) {
+            mixed = mix(mixed, brokers.get(i));
+        }
+        return mixed;
+    }
+
+    /** SplitMix64. With a linear checksum, the changes of two partitions could cancel out in the sum. */
+    private static long mix(long hash, long value) {
+        long bits = (hash ^ value) + 0x9e3779b97f4a7c15L;
+        bits = (bits ^ (bits >>> 30)) * 0xbf58476d1ce4e5b9L;
+        bits = (bits ^ (bits >>> 27)) * 0x94d049bb133111ebL;
+        return bits ^ (bits >>> 31);
+    }
+
+    private static int slotOf(String topic) {
+        return Math.floorMod(mix(0, topic.hashCode()), SLOTS);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof TopicDigest digest && Arrays.equals(sums, digest.sums);
+    }
+
+    @Override
+    public int hashCode() {
+        return Arrays.hashCode(sums);
+    }
+
+    @Override
+    public String toString() {
+        return Arrays.toString(sums);
+    }
+
+    /** Sums up topics in any order, each once. For one thread. */
+    public static final class Builder {
+        private final long[] sums = new long[SLOTS];
+
+        public void add(TopicImage topic) {
+            add(
+                    topic.name(),
+                    topic.id(),
+                    topic.znodeVersion(),
+                    topic.partitions().values());
+        }
+
+        /** The arguments are those of a {@link TopicImage}. */
+        public void add(String name, Uuid id, int znodeVersion, Iterable<PartitionImage> partitions) {
+            sums[slotOf(name)] += sumOf(name, id, znodeVersion, partitions);
+        }
+
+        public TopicDigest build() {
+            return new TopicDigest(sums.clone());
+        }
+    }
+}
