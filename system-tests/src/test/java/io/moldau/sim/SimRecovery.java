@@ -7,6 +7,7 @@ import io.moldau.broker.maintenance.recover.Plan;
 import io.moldau.broker.maintenance.recover.TreeCorrection;
 import io.moldau.broker.maintenance.recover.TreeWrites;
 import io.moldau.config.BrokerConfig;
+import io.moldau.controller.store.DigestNode;
 import io.moldau.controller.store.MemoryTree;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StoredNode;
@@ -27,6 +28,7 @@ final class SimRecovery {
         MemoryTree store = world.zooKeeper().tree();
         NavigableMap<String, StoredNode> present = new TreeMap<>();
         store.paths().forEach(path -> present.put(path, store.read(path, null).orElseThrow()));
+        present.remove(DigestNode.PATH); // the command does not read it
         long nowMs = world.broker(1).clock().wallMs();
         List<BrokerInventory> inventories = new ArrayList<>();
         for (SimNode node : world.brokers()) {

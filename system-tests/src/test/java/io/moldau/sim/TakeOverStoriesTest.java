@@ -3,19 +3,29 @@ package io.moldau.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.broker.metadata.MetadataImage;
+import io.moldau.controller.cluster.Assignment;
 import io.moldau.controller.store.DigestNode;
 import io.moldau.controller.store.MemoryTree;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;
+import io.moldau.controller.store.StoredNode;
+import io.moldau.controller.store.TopicNode;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.wire.Uuid;
 import io.moldau.sim.check.BrokenRuleError;
 import io.moldau.sim.plant.OverstatesDigests;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -189,12 +199,120 @@ class TakeOverStoriesTest {
     void theDigestOfAnEarlierEpochConfirmsNothing() {
         start(Map.of());
         rewriteState(OTHERS);
-        DigestNode earlier = new DigestNode(first, digest().controllerEpoch() - 1, digest().topics());
+        DigestNode earlier =
+                new DigestNode(first, digest().controllerEpoch() - 1, digest().brokerEpoch(), digest().topics());
         write(StoreOp.set(DigestNode.PATH, earlier.encode(), StoreOp.ANY_VERSION));
 
         killController();
 
         assertThat(read).containsExactly("all", "others");
+    }
+
+    /** A recovery may have run while no broker was registered. */
+    @Test
+    void aBrokerThatHasLostItsSessionReadsEverything() {
+        start(Map.of());
+        world.brokers().forEach(SimNode::pause);
+        world.broker(first).kill();
+        world.runUntil(
+                () -> Stream.of(first, second, third).noneMatch(world.store()::isRegistered),
+                2 * LIMIT_MS,
+                "no session");
+
+        world.brokers().forEach(SimNode::resume);
+        world.runUntil(() -> !world.store().inSync(ALL).contains(first), LIMIT_MS, "a failover");
+
+        assertThat(read).containsExactly("all", "others");
+    }
+
+    @Test
+    void aTopicThatAToolReplacesDuringTheFailoverKeepsItsNewId() {
+        start(Map.of());
+        String path = StorePaths.topic(OTHERS.topic());
+        int version = tree.read(path, null).orElseThrow().version();
+        TopicNode other = new TopicNode(new Uuid(7, 7), Map.of(0, Assignment.of(List.of(third))));
+        world.invariants().suspend();
+        world.broker(first).pause();
+        deleteBelow(path);
+        write(StoreOp.create(path, other.encode()));
+        IntStream.rangeClosed(0, version).forEach(each -> write(StoreOp.set(path, other.encode(), each)));
+
+        killController();
+
+        assertThat(world.store().topicId(OTHERS.topic())).isEqualTo(other.id());
+    }
+
+    @Test
+    void topicsThatComeBackAfterATakeOverWithoutTopicsReachTheBrokers() {
+        start(Map.of());
+        world.invariants().suspend();
+        List<StoreOp> restore = deleteBelow(StorePaths.TOPICS + "/");
+        write(new StoreOp.Delete(StorePaths.CONTROLLER, StoreOp.ANY_VERSION));
+        world.runUntil(
+                () -> world.brokers().stream()
+                        .allMatch(node -> Objects.requireNonNull(node.broker())
+                                .image()
+                                .topics()
+                                .isEmpty()),
+                LIMIT_MS,
+                "no topics");
+
+        restore.forEach(this::write);
+
+        world.awaitStoredMetadata(LIMIT_MS);
+        assertThat(sent).containsExactly("all", "others");
+    }
+
+    /** Returns the writes that bring the nodes back with their versions. */
+    private List<StoreOp> deleteBelow(String prefix) {
+        List<String> paths = tree.paths().stream()
+                .filter(path -> path.startsWith(prefix))
+                .sorted()
+                .toList();
+        List<StoreOp> restore = new ArrayList<>();
+        for (String path : paths) {
+            StoredNode node = tree.read(path, null).orElseThrow();
+            restore.add(StoreOp.create(path, node.data()));
+            restore.addAll(Collections.nCopies(node.version(), StoreOp.set(path, node.data(), StoreOp.ANY_VERSION)));
+        }
+        paths.stream()
+                .sorted(Comparator.reverseOrder())
+                .forEach(path -> write(new StoreOp.Delete(path, StoreOp.ANY_VERSION)));
+        return restore;
+    }
+
+    @Test
+    void aDigestThatCannotBeReplacedIsLeftAlone() {
+        start(Map.of());
+        DigestNode before = digest();
+        write(StoreOp.create(DigestNode.PATH + "/child", StoreOp.NO_DATA));
+
+        killController();
+
+        assertThat(digest()).isEqualTo(before);
+    }
+
+    @Test
+    void aNewControllerCorrectsTheMarksOfOfflineReplicas() {
+        start(Map.of());
+        world.broker(third).kill();
+        world.runUntil(() -> !world.store().inSync(OTHERS).contains(third), LIMIT_MS, "a smaller ISR");
+        world.broker(second).kill();
+        world.runUntil(() -> offlineReplicas().size() == 2, LIMIT_MS, "no leader");
+        world.broker(third).ensureRunning();
+        world.runUntil(() -> world.store().inSync(ALL).contains(third), LIMIT_MS, "its return");
+        world.runUntil(() -> !world.store().isRegistered(second), LIMIT_MS, "the end of the other's session");
+
+        write(new StoreOp.Delete(StorePaths.CONTROLLER, StoreOp.ANY_VERSION));
+        world.runFor(LIMIT_MS);
+
+        assertThat(offlineReplicas()).containsExactly(second);
+    }
+
+    private List<Integer> offlineReplicas() {
+        MetadataImage image =
+                Objects.requireNonNull(world.broker(first).broker()).image();
+        return Objects.requireNonNull(image.partition(OTHERS.topic(), 0)).offlineReplicas();
     }
 
     @Test

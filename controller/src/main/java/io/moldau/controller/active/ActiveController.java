@@ -161,8 +161,11 @@ final class ActiveController implements Publisher.Listener {
                 MetadataStore.NO_WATCH,
                 reads.then(brokers -> store.children(
                         StorePaths.DELETE_TOPICS,
-                        reads.then(deleting -> new TopicTakeOver(reads, elected, context.standby())
-                                .begin(brokers, topics -> onRead(brokers, deleting, configs, topics))))));
+                        reads.then(deleting -> new TopicTakeOver(context.brokerId(), reads, elected, context.standby())
+                                .begin(
+                                        brokers,
+                                        decisions::storeDigests,
+                                        topics -> onRead(brokers, deleting, configs, topics))))));
     }
 
     void end() {
@@ -215,7 +218,8 @@ final class ActiveController implements Publisher.Listener {
         decisions.submit(
                 ControllerEvent.CONTROLLER_CHANGE,
                 "all topics",
-                image -> ControllerFailover.adoptTopics(image, topics, context.random()));
+                image -> ControllerFailover.adoptTopics(image, topics, context.random()),
+                stored -> stored.ifPresent(done -> context.publisher().endTakeOver()));
         updateBrokers("brokers that may have lost writes", image -> brokers, this::watchAll);
         reassignments.resume();
         ready = true;

@@ -1,5 +1,6 @@
 package io.moldau.controller.active;
 
+import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.cluster.ClusterDelta;
 import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.controller.cluster.TopicDigest;
@@ -62,6 +63,7 @@ final class Decisions {
     private final Deque<Event<?>> queue = new ArrayDeque<>();
     private ClusterImage image;
     private TopicDigest digest = TopicDigest.EMPTY;
+    private boolean storesDigests;
 
     /** Whether the transactions of an event are in flight. */
     private boolean busy;
@@ -125,6 +127,11 @@ final class Decisions {
 
     ClusterImage image() {
         return image;
+    }
+
+    /** From now on each change of a topic also writes the {@link DigestNode}, which must exist. */
+    void storeDigests() {
+        storesDigests = true;
     }
 
     /** Whether {@link #MAX_WAITING} events wait. */
@@ -265,6 +272,11 @@ final class Decisions {
                 retry(event, outcome);
             } else if (event.isRequest() && isRefused(decision, outcome)) {
                 LOG.error("{} was not stored: {}", event.name(), outcome);
+                if (storesDigests && outcome.failedWith(StoreError.DENIED)) {
+                    // The store does not say whose ACLs refuse. If they are the digest's, the client's next attempt
+                    // succeeds.
+                    store.commit(DigestNode.replacement(fence, true), replaced -> {});
+                }
                 busy = false;
                 event.abandon();
                 next();
@@ -275,10 +287,14 @@ final class Decisions {
     }
 
     private Optional<StoreOp> digestWrite(ClusterImage next, TopicDigest nextDigest) {
-        if (nextDigest.equals(digest)) {
+        if (!storesDigests || nextDigest.equals(digest)) {
             return Optional.empty();
         }
-        DigestNode node = new DigestNode(next.controllerId(), next.controllerEpoch(), nextDigest);
+        long brokerEpoch = next.brokers().values().stream()
+                .mapToLong(BrokerRegistration::epoch)
+                .max()
+                .orElse(-1);
+        DigestNode node = new DigestNode(next.controllerId(), next.controllerEpoch(), brokerEpoch, nextDigest);
         return Optional.of(StoreOp.set(DigestNode.PATH, node.encode(), StoreOp.ANY_VERSION));
     }
 

@@ -25,11 +25,13 @@ final class TopicTakeOver {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicTakeOver.class);
 
+    private final int brokerId;
     private final EpochReads reads;
     private final ElectedEpoch elected;
     private final StandbyTopics standby;
 
-    TopicTakeOver(EpochReads reads, ElectedEpoch elected, StandbyTopics standby) {
+    TopicTakeOver(int brokerId, EpochReads reads, ElectedEpoch elected, StandbyTopics standby) {
+        this.brokerId = brokerId;
         this.reads = reads;
         this.elected = elected;
         this.standby = standby;
@@ -37,49 +39,43 @@ final class TopicTakeOver {
 
     /**
      * @param brokers the registered ones
+     * @param onWritable runs if this epoch can store its digests
      * @param done receives all topics, unless a read fails and so ends the epoch
      */
-    void begin(Map<Integer, BrokerRegistration> brokers, Consumer<List<StoredTopic>> done) {
-        reads.store()
-                .children(
-                        StorePaths.TOPICS,
-                        reads.then(names -> reads.store()
-                                .read(DigestNode.PATH, reads.lifetime().bind((Outcome<Optional<StoredNode>> read) -> {
-                                    Optional<StoredNode> node = read.isDone() ? read.value() : Optional.empty();
-                                    replaceNode(node.isPresent() || !read.isDone());
-                                    Optional<TopicDigest> stored = node.flatMap(
-                                                    found -> DigestNode.decode(found.data()))
-                                            .filter(last -> holds(last, brokers))
-                                            .map(DigestNode::topics);
-                                    collect(names, stored, done);
-                                }))));
+    void begin(Map<Integer, BrokerRegistration> brokers, Runnable onWritable, Consumer<List<StoredTopic>> done) {
+        reads.store().read(DigestNode.PATH, reads.lifetime().bind((Outcome<Optional<StoredNode>> read) -> {
+            Optional<StoredNode> node = read.isDone() ? read.value() : Optional.empty();
+            Optional<TopicDigest> stored = node.flatMap(found -> DigestNode.decode(found.data()))
+                    .filter(last -> holds(last, brokers))
+                    .map(DigestNode::topics);
+            replaceNode(node.isPresent() || !read.isDone(), onWritable);
+            reads.store().children(StorePaths.TOPICS, reads.then(names -> collect(names, stored, done)));
+        }));
     }
 
     /**
      * A controller that is replaced while it lives has found its image wrong, or an operator wants the store read again.
-     * Kafka's brokers may write ISRs themselves.
+     * Kafka's brokers may write ISRs themselves. While this broker was not registered, a recovery may have rewritten the store.
      */
     private boolean holds(DigestNode last, Map<Integer, BrokerRegistration> brokers) {
-        return last.controllerEpoch() == elected.epoch() - 1
+        BrokerRegistration own = brokers.get(brokerId);
+        return own != null
+                && own.epoch() <= last.brokerEpoch()
+                && last.controllerEpoch() == elected.epoch() - 1
                 && (elected.deposed().isPresent() || !brokers.containsKey(last.controllerId()))
                 && brokers.values().stream().allMatch(BrokerRegistration::isMoldau);
     }
 
-    /**
-     * A new node has this broker's ACLs: Kafka's tool for them does not know the node. The store keeps the order of requests, so no
-     * decision has to wait for the answer.
-     */
-    private void replaceNode(boolean exists) {
-        List<StoreOp> ops = new ArrayList<>();
-        ops.add(new StoreOp.Check(StorePaths.CONTROLLER_EPOCH, elected.epochVersion()));
-        if (exists) {
-            ops.add(new StoreOp.Delete(DigestNode.PATH, StoreOp.ANY_VERSION));
-        }
-        ops.add(StoreOp.create(DigestNode.PATH, StoreOp.NO_DATA));
-        reads.store().commit(ops, outcome -> {
-            if (!outcome.isDone()) {
-                // A decision that cannot write the node ends the epoch, and the next one tries again.
-                LOG.warn("{} was not replaced: {}", DigestNode.PATH, outcome);
+    private void replaceNode(boolean exists, Runnable onWritable) {
+        StoreOp fence = new StoreOp.Check(StorePaths.CONTROLLER_EPOCH, elected.epochVersion());
+        reads.store().commit(DigestNode.replacement(fence, exists), outcome -> {
+            if (outcome.isDone()) {
+                onWritable.run();
+            } else {
+                LOG.warn(
+                        "cannot replace {}, so the next controller reads all partitions; if this recurs, delete the node: {}",
+                        DigestNode.PATH,
+                        outcome);
             }
         });
     }

@@ -86,6 +86,9 @@ final class TopicWatcher {
     /** The topics in use that had no id when the epoch began, and that the image still lacks. */
     private final Set<String> leftOut = new HashSet<>();
 
+    /** The topics with which the epoch began, until their nodes are read: they may come from this broker's image. */
+    private final Set<String> unread = new HashSet<>();
+
     /**
      * @param onAdopted runs when topics were added whose partitions may have no leader
      * @param reload ends the epoch, so that the next one reads everything
@@ -105,8 +108,9 @@ final class TopicWatcher {
         this.reload = reload;
     }
 
-    /** Notes the topics that the first decisions of the epoch leave out. */
+    /** Notes the topics with which the epoch begins, and those that its first decisions leave out. */
     void expect(List<StoredTopic> stored) {
+        stored.forEach(topic -> unread.add(topic.name()));
         stored.stream()
                 .filter(StoredTopic::mayHaveLostId)
                 .map(StoredTopic::name)
@@ -154,9 +158,14 @@ final class TopicWatcher {
                     for (String name : unwatched) {
                         TopicImage known = before.topic(name);
                         StoredNode node = nodes.get(StorePaths.topic(name));
+                        boolean isFirstRead = unread.remove(name);
                         if (node != null && known == null) {
                             unknown.add(name);
                         } else if (node != null && known != null && !TopicRewrite.isKnown(known, node)) {
+                            if (isFirstRead && TopicRewrite.hasOtherId(known, node)) {
+                                onReplaced(name);
+                                return;
+                            }
                             onRewritten(known, node);
                         }
                     }
@@ -197,10 +206,14 @@ final class TopicWatcher {
                                 "a tool has rewritten the node of topic {}: restores its id and its replicas; moldau partition reassign moves replicas",
                                 before.name());
                     } else if (verdict.equals(Optional.of(TopicRewrite.Verdict.REPLACED))) {
-                        LOG.warn("a tool has replaced the nodes of topic {}", before.name());
-                        reload.run();
+                        onReplaced(before.name());
                     }
                 });
+    }
+
+    private void onReplaced(String name) {
+        LOG.warn("a tool has replaced the nodes of topic {}", name);
+        reload.run();
     }
 
     private void adopt(Collection<String> names) {

@@ -1,14 +1,15 @@
 package io.moldau.controller.cluster;
 
 import io.moldau.protocol.wire.Uuid;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,26 +88,36 @@ public final class TopicDigest {
         if (topic == null || image.deleting().contains(name)) {
             return 0;
         }
-        Iterable<PartitionImage> partitions = numbers == null
-                ? topic.partitions().values()
-                : numbers.stream()
-                        .map(topic.partitions()::get)
-                        .filter(Objects::nonNull)
-                        .toList();
-        return sumOf(name, topic.id(), topic.znodeVersion(), partitions);
+        if (numbers == null) {
+            return sumOf(topic, topic.partitions().values());
+        }
+        List<PartitionImage> partitions = new ArrayList<>(numbers.size());
+        for (int number : numbers) {
+            PartitionImage partition = topic.partition(number);
+            if (partition != null) {
+                partitions.add(partition);
+            }
+        }
+        return sumOf(topic, partitions);
     }
 
-    private static long sumOf(String name, Uuid id, int znodeVersion, Iterable<PartitionImage> partitions) {
+    private static long sumOf(TopicImage topic, Iterable<PartitionImage> partitions) {
+        return sumOf(topic.name(), topic.id(), topic.znodeVersion(), partitions, TopicDigest::checksumOf);
+    }
+
+    private static <P> long sumOf(
+            String name, Uuid id, int znodeVersion, Iterable<P> partitions, ToLongFunction<P> checksum) {
         long seed = mix(mix(mix(0, name.hashCode()), id.mostSignificantBits()), id.leastSignificantBits());
         long sum = mix(seed, znodeVersion);
-        for (PartitionImage partition : partitions) {
-            sum += hashOf(seed, partition);
+        for (P partition : partitions) {
+            sum += mix(seed, checksum.applyAsLong(partition));
         }
         return sum;
     }
 
-    private static long hashOf(long seed, PartitionImage partition) {
-        long hash = mix(seed, partition.partition());
+    /** Covers every field of the partition, and nothing of its topic. */
+    public static long checksumOf(PartitionImage partition) {
+        long hash = mix(0, partition.partition());
         hash = mix(hash, partition.replicas());
         hash = mix(hash, partition.assignment().adding());
         hash = mix(hash, partition.assignment().removing());
@@ -165,16 +176,13 @@ public final class TopicDigest {
         private final long[] sums = new long[SLOTS];
 
         public void add(TopicImage topic) {
-            add(
-                    topic.name(),
-                    topic.id(),
-                    topic.znodeVersion(),
-                    topic.partitions().values());
+            sums[slotOf(topic.name())] += sumOf(topic, topic.partitions().values());
         }
 
-        /** The arguments are those of a {@link TopicImage}. */
-        public void add(String name, Uuid id, int znodeVersion, Iterable<PartitionImage> partitions) {
-            sums[slotOf(name)] += sumOf(name, id, znodeVersion, partitions);
+        /** Adds a topic in another form, whose partitions know their {@link TopicDigest#checksumOf checksums}. */
+        public <P> void add(
+                String name, Uuid id, int znodeVersion, Iterable<P> partitions, ToLongFunction<P> checksum) {
+            sums[slotOf(name)] += sumOf(name, id, znodeVersion, partitions, checksum);
         }
 
         public TopicDigest build() {

@@ -26,7 +26,8 @@ final class ReelectAll {
 
     /** Adds the elections to {@code builder} and returns the image after them. */
     static ClusterImage reelect(Decision.Builder builder, ClusterImage image) {
-        return change(builder, image, (topic, partition) -> reelect(image, topic, partition));
+        return change(builder, image, (topic, partition) -> reelect(image, topic, partition))
+                .apply(image);
     }
 
     /** Like {@link #reelect}, where this controller sees these registrations for the first time. */
@@ -89,19 +90,20 @@ final class ReelectAll {
             Predicate<String> ofTopic,
             List<TopicPartition> withoutIsr) {
         return change(builder, image, (topic, partition) -> {
-            if (!ofTopic.test(topic)) {
-                return Optional.empty();
-            }
-            Optional<LeaderAndIsr> next = LeaderElection.removeFromIsr(
-                    partition, brokerId, image.canServe(topic, partition.partition()), image.controllerEpoch());
-            if (next.isPresent() && next.get().isr().isEmpty()) {
-                withoutIsr.add(new TopicPartition(topic, partition.partition()));
-            }
-            return next;
-        });
+                    if (!ofTopic.test(topic)) {
+                        return Optional.empty();
+                    }
+                    Optional<LeaderAndIsr> next = LeaderElection.removeFromIsr(
+                            partition, brokerId, image.canServe(topic, partition.partition()), image.controllerEpoch());
+                    if (next.isPresent() && next.get().isr().isEmpty()) {
+                        withoutIsr.add(new TopicPartition(topic, partition.partition()));
+                    }
+                    return next;
+                })
+                .apply(image);
     }
 
-    private static ClusterImage change(
+    private static ClusterDelta change(
             Decision.Builder builder,
             ClusterImage image,
             BiFunction<String, PartitionImage, Optional<LeaderAndIsr>> election) {
@@ -112,7 +114,7 @@ final class ReelectAll {
             }
         }
         changes.forEach(builder::change);
-        return ClusterDelta.on(image, List.copyOf(changes)).apply(image);
+        return ClusterDelta.on(image, List.copyOf(changes));
     }
 
     private static Optional<PartitionsSet> change(

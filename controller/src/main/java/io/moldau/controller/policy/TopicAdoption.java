@@ -103,7 +103,7 @@ public final class TopicAdoption {
      */
     private static Map<Integer, Assignment> completed(StoredTopic stored) {
         Map<Integer, Assignment> named = stored.node().assignments();
-        Map<Integer, Assignment> all = new TreeMap<>(named);
+        Map<Integer, Assignment> amended = new TreeMap<>();
         stored.leaderships().forEach((number, state) -> {
             Assignment assignment = named.getOrDefault(number, UNASSIGNED);
             if (!state.isr().isEmpty() && assignment.replicas().containsAll(state.isr())) {
@@ -117,9 +117,13 @@ public final class TopicAdoption {
             if (!named.containsKey(number)) {
                 fillUp(replicas, named.values());
             }
-            all.put(number, new Assignment(List.copyOf(replicas), assignment.adding(), assignment.removing()));
+            amended.put(number, new Assignment(List.copyOf(replicas), assignment.adding(), assignment.removing()));
         });
-        return all;
+        if (amended.isEmpty()) {
+            return named;
+        }
+        named.forEach(amended::putIfAbsent);
+        return amended;
     }
 
     /** Adds brokers of the other partitions, up to their replication factor: no state names a replica that lags. */

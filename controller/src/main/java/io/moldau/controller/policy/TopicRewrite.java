@@ -40,6 +40,14 @@ public final class TopicRewrite {
                 && decode(topic.name(), node).equals(Optional.of(new TopicNode(topic.id(), topic.assignments())));
     }
 
+    /** Whether the node has an id, and not the topic's. */
+    public static boolean hasOtherId(TopicImage topic, StoredNode node) {
+        return decode(topic.name(), node)
+                .map(TopicNode::id)
+                .filter(id -> !id.equals(topic.id()))
+                .isPresent();
+    }
+
     /** Decides on {@code node}; {@code before} is the topic as it was when the read of the node began. */
     public static Decision<Verdict> decide(ClusterImage image, TopicImage before, StoredNode node) {
         String name = before.name();

@@ -1,6 +1,7 @@
 package io.moldau.controller.publish;
 
 import io.moldau.controller.cluster.ClusterImage;
+import io.moldau.controller.cluster.PartitionImage;
 import io.moldau.controller.cluster.TopicDigest;
 import io.moldau.controller.cluster.TopicImage;
 import io.moldau.protocol.message.ApiMessage;
@@ -12,6 +13,7 @@ import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataPartitionS
 import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataTopicState;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,13 +27,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class Difference {
 
-    private final Map<String, TopicImage> earlier = new HashMap<>();
+    /** The changed partitions of each topic that has unchanged ones too. */
+    private final Map<String, Set<Integer>> changedByTopic = new HashMap<>();
+
     private final List<TopicImage> counted;
 
     /** Of those topics. Null until a partition is found unchanged: in a small cluster a death changes all of them. */
     private @Nullable TopicDigest digest;
-
-    private final ClusterImage image;
 
     /** The requests to all brokers share their topics, so each is filtered once. */
     private final IdentityHashMap<UpdateMetadataTopicState, UpdateMetadataTopicState> filtered =
@@ -45,44 +47,46 @@ final class Difference {
         for (TopicImage topic : counted) {
             TopicImage now = image.topic(topic.name());
             if (now != null && now.id().equals(topic.id()) && !image.deleting().contains(topic.name())) {
-                earlier.put(topic.name(), topic);
+                compare(topic, now);
             }
         }
-        this.image = image;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // images share the partitions that have not changed
+    private void compare(TopicImage before, TopicImage now) {
+        Set<Integer> numbers = new HashSet<>();
+        for (PartitionImage partition : now.partitions().values()) {
+            if (partition != before.partition(partition.partition())) {
+                numbers.add(partition.partition());
+            }
+        }
+        if (numbers.size() < now.partitions().size()) {
+            changedByTopic.put(now.name(), numbers);
+        }
     }
 
     /** The request without the partitions that a broker with this digest has already. */
     ApiMessage shorten(ApiMessage request, TopicDigest held) {
-        if (request instanceof UpdateMetadataRequest update) {
+        if (changedByTopic.isEmpty()) {
+            return request;
+        } else if (request instanceof UpdateMetadataRequest update) {
             return BrokerMessages.copyOf(update)
                     .topicStates(update.topicStates().stream()
-                            .map(topic -> shorten(topic, held))
+                            .map(topic -> isHeld(topic.topicName(), held)
+                                    ? filtered.computeIfAbsent(topic, this::changesOf)
+                                    : topic)
                             .filter(topic -> !topic.partitionStates().isEmpty())
                             .toList())
                     .build();
         } else if (request instanceof LeaderAndIsrRequest roles) {
             return BrokerMessages.copyOf(roles)
                     .topicStates(roles.topicStates().stream()
-                            .map(topic -> shorten(topic, held))
+                            .map(topic -> isHeld(topic.topicName(), held) ? changesOf(topic) : topic)
                             .filter(topic -> !topic.partitionStates().isEmpty())
                             .toList())
                     .build();
         }
         return request;
-    }
-
-    private UpdateMetadataTopicState shorten(UpdateMetadataTopicState topic, TopicDigest held) {
-        UpdateMetadataTopicState changes = filtered.computeIfAbsent(topic, this::changesOf);
-        return changes.partitionStates().size() < topic.partitionStates().size() && isHeld(topic.topicName(), held)
-                ? changes
-                : topic;
-    }
-
-    private LeaderAndIsrTopicState shorten(LeaderAndIsrTopicState topic, TopicDigest held) {
-        LeaderAndIsrTopicState changes = changesOf(topic);
-        return changes.partitionStates().size() < topic.partitionStates().size() && isHeld(topic.topicName(), held)
-                ? changes
-                : topic;
     }
 
     private boolean isHeld(String topic, TopicDigest held) {
@@ -109,18 +113,12 @@ final class Difference {
                 changed(topic.topicName(), topic.partitionStates(), LeaderAndIsrPartitionState::partitionIndex));
     }
 
-    @SuppressWarnings("ReferenceEquality") // images share the partitions that have not changed
     private <S> List<S> changed(String topic, List<S> states, ToIntFunction<S> numberOf) {
-        TopicImage before = earlier.get(topic);
-        TopicImage now = image.topic(topic);
-        if (before == null || now == null) {
-            return states;
-        }
-        return states.stream()
-                .filter(state -> {
-                    int number = numberOf.applyAsInt(state);
-                    return before.partition(number) != now.partition(number);
-                })
-                .toList();
+        Set<Integer> numbers = changedByTopic.get(topic);
+        return numbers == null
+                ? states
+                : states.stream()
+                        .filter(state -> numbers.contains(numberOf.applyAsInt(state)))
+                        .toList();
     }
 }

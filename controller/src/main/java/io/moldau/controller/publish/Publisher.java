@@ -112,8 +112,12 @@ public final class Publisher {
         Difference difference = new Difference(found, image.deleting(), image);
         Map<Integer, UnaryOperator<ApiMessage>> shorteners = new HashMap<>();
         awaitingTopics.forEach((id, catchUp) -> shorteners.put(id, request -> catchUp.shorten(request, difference)));
-        awaitingTopics.clear();
         return shorteners;
+    }
+
+    /** To be called when a new controller has published the topics, or found none: the brokers' digests grow old. */
+    public void endTakeOver() {
+        awaitingTopics.clear();
     }
 
     /** A broker that has kept its registration has kept its image. No digest covers offline replicas. */
@@ -126,10 +130,7 @@ public final class Publisher {
         for (BrokerRegistration broker : image.brokers().values()) {
             BrokerRegistration earlier = left.brokers().get(broker.id());
             boolean hasReturned = !before.isLive(broker.id()) && earlier != null && earlier.epoch() == broker.epoch();
-            if (hasReturned
-                    && broker.isMoldau()
-                    && left.offline().isEmpty()
-                    && image.offline().isEmpty()) {
+            if (hasReturned && broker.isMoldau() && image.offline().isEmpty()) {
                 Difference difference = new Difference(left.topics().values(), left.deleting(), image);
                 CatchUp catchUp = askForDigest(image, broker);
                 shorteners.put(broker.id(), request -> catchUp.shorten(request, difference));

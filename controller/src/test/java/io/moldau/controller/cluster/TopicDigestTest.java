@@ -20,9 +20,9 @@ class TopicDigestTest {
 
     /** As release 0.9.0 writes it for {@link #topic} "t". */
     private static final String SAMPLE = """
-            {"version":1,"controller":1,"controller_epoch":4,"sums":[\
+            {"version":1,"controller":1,"controller_epoch":4,"broker_epoch":60,"sums":[\
             0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,\
-            0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,2021783139774217415,0,0,0,0,0,0,0,0,0,0,0,0,0,0]}""";
+            0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,3660804994033226285,0,0,0,0,0,0,0,0,0,0,0,0,0,0]}""";
 
     private static final Assignment MOVING = new Assignment(List.of(1, 2, 3), List.of(3), List.of(2));
     private static final LeaderAndIsr STATE =
@@ -40,7 +40,7 @@ class TopicDigestTest {
 
     @Test
     void theStoredSampleOpens() {
-        DigestNode node = new DigestNode(1, 4, digest(List.of(topic("t"))));
+        DigestNode node = new DigestNode(1, 4, 60, digest(List.of(topic("t"))));
 
         assertThat(DigestNode.decode(SAMPLE.getBytes(UTF_8))).contains(node);
         assertThat(node.encode()).asString(UTF_8).isEqualTo(SAMPLE);

@@ -10,10 +10,12 @@ import io.moldau.broker.partition.Role;
 import io.moldau.protocol.runtime.Gather;
 import io.moldau.protocol.runtime.Loop;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Finds out whether the controller may leave the unchanged partitions out of its requests. It may not if a replica is
  * missing, offline, stopped, or left over: only those requests mend such a replica, or tell a new controller of it.
+ * Nor may it while the image marks a replica of a live broker as offline, since no digest covers these marks.
  */
 final class RoleCheck {
 
@@ -29,12 +31,21 @@ final class RoleCheck {
                 partitions.shards(),
                 (shard, result) -> shard.loop().execute(() -> result.accept(count(shard, image, brokerId))),
                 counts -> done.accept(counts.stream().allMatch(count -> count.without() == 0)
-                        && counts.stream().mapToInt(Count::withRole).sum() == assigned(image, brokerId)));
+                        && counts.stream().mapToInt(Count::withRole).sum() == assigned(image, brokerId)
+                        && partitionsOf(image).noneMatch(partition -> marksLiveBroker(partition, image))));
+    }
+
+    private static Stream<PartitionMetadata> partitionsOf(MetadataImage image) {
+        return image.topics().values().stream().flatMap(topic -> topic.partitions().values().stream());
+    }
+
+    private static boolean marksLiveBroker(PartitionMetadata partition, MetadataImage image) {
+        return !partition.offlineReplicas().isEmpty()
+                && partition.offlineReplicas().stream().anyMatch(image::isLive);
     }
 
     private static long assigned(MetadataImage image, int brokerId) {
-        return image.topics().values().stream()
-                .flatMap(topic -> topic.partitions().values().stream())
+        return partitionsOf(image)
                 .filter(partition -> partition.replicas().contains(brokerId))
                 .count();
     }

@@ -27,9 +27,8 @@ public final class HeldTopics implements StandbyTopics {
                     topic.name(),
                     topic.id(),
                     topic.znodeVersion(),
-                    topic.partitions().values().stream()
-                            .map(PartitionMetadata::asImage)
-                            .toList());
+                    topic.partitions().values(),
+                    PartitionMetadata::checksum);
         }
         return sums.build();
     }

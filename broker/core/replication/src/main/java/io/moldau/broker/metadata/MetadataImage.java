@@ -189,16 +189,10 @@ public record MetadataImage(
                     ? partitions.minus(partition.partitionIndex())
                     : partitions.plus(
                             partition.partitionIndex(),
-                            new PartitionMetadata(
-                                    partition.partitionIndex(),
-                                    partition.leader(),
-                                    partition.leaderEpoch(),
+                            PartitionMetadata.of(
+                                    partition,
                                     lists.computeIfAbsent(partition.replicas(), List::copyOf),
-                                    lists.computeIfAbsent(partition.isr(), List::copyOf),
-                                    List.copyOf(partition.offlineReplicas()),
-                                    partition.zkVersion(),
-                                    partition.controllerEpoch(),
-                                    PartitionMetadata.Details.of(partition)));
+                                    lists.computeIfAbsent(partition.isr(), List::copyOf)));
         }
         return new TopicMetadata(state.topicName(), state.topicId(), partitions, state.znodeVersion());
     }

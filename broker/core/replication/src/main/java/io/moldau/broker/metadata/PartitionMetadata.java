@@ -4,10 +4,15 @@ import io.moldau.controller.cluster.Assignment;
 import io.moldau.controller.cluster.LeaderAndIsr;
 import io.moldau.controller.cluster.LeaderRecoveryState;
 import io.moldau.controller.cluster.PartitionImage;
+import io.moldau.controller.cluster.TopicDigest;
 import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataPartitionState;
 import java.util.List;
 
-/** One partition, as in the controller's last request. Only {@link HeldTopics} needs the last three components. */
+/**
+ * One partition, as in the controller's last request. Only {@link HeldTopics} needs the last four components.
+ *
+ * @param checksum for the {@link TopicDigest}. It is computed on arrival, so that no take-over waits for it
+ */
 public record PartitionMetadata(
         int partition,
         int leader,
@@ -17,7 +22,8 @@ public record PartitionMetadata(
         List<Integer> offlineReplicas,
         int partitionEpoch,
         int controllerEpoch,
-        Details details) {
+        Details details,
+        long checksum) {
 
     /** The rest of {@link Assignment} and {@link LeaderAndIsr}, which Kafka's controller does not send. */
     public record Details(
@@ -58,7 +64,37 @@ public record PartitionMetadata(
             List<Integer> replicas,
             List<Integer> isr,
             List<Integer> offlineReplicas) {
-        this(partition, leader, leaderEpoch, replicas, isr, offlineReplicas, -1, -1, Details.NONE);
+        this(partition, leader, leaderEpoch, replicas, isr, offlineReplicas, -1, -1, Details.NONE, 0);
+    }
+
+    /** @param replicas the state's, as an immutable list that other partitions may share; likewise {@code isr} */
+    static PartitionMetadata of(UpdateMetadataPartitionState state, List<Integer> replicas, List<Integer> isr) {
+        return new PartitionMetadata(
+                        state.partitionIndex(),
+                        state.leader(),
+                        state.leaderEpoch(),
+                        replicas,
+                        isr,
+                        List.copyOf(state.offlineReplicas()),
+                        state.zkVersion(),
+                        state.controllerEpoch(),
+                        Details.of(state),
+                        0)
+                .withChecksum();
+    }
+
+    private PartitionMetadata withChecksum() {
+        return new PartitionMetadata(
+                partition,
+                leader,
+                leaderEpoch,
+                replicas,
+                isr,
+                offlineReplicas,
+                partitionEpoch,
+                controllerEpoch,
+                details,
+                TopicDigest.checksumOf(asImage()));
     }
 
     /** Whether the partition has a leader, alive or not. */
