@@ -60,8 +60,13 @@ final class LoadedTier {
      * bucket. If the topic may be tiered and no file can consent, it stays untied and is no order, until the manifest or
      * the leader shows one.
      */
-    void claimCheckpoint(@Nullable Uuid topicId, TopicConfig config) {
+    void claimCheckpoint(@Nullable Uuid topicId, TopicConfig config) throws IOException {
         OffsetCheckpoint starts = context.dir().logStartOffsets();
+        if (file != null && starts.ownerOf(context.partition()) == null && isAmongNotedSegments(file)) {
+            // Durably: once these segments are gone, the entry would look like an order within the bucket.
+            starts.set(context.partition(), file.startOffset());
+            starts.writeIfChanged();
+        }
         isUntied = (file == null || file.equals(DAMAGED))
                 && checkpoint() > 0
                 && starts.ownerOf(context.partition()) == null
@@ -71,6 +76,19 @@ final class LoadedTier {
         } else {
             starts.claim(context.partition(), topicId);
         }
+    }
+
+    /**
+     * Whether the checkpointed start lies in segments that the file leaves to the bucket, but that are still on the disk.
+     * A release that does not know the bucket takes the first of them for the start.
+     */
+    private boolean isAmongNotedSegments(TierFile noted) throws IOException {
+        long checkpoint = checkpoint();
+        return noted.startOffset() < checkpoint
+                && checkpoint < noted.localOffset()
+                && context.disk().list(context.directory()).stream()
+                        .anyMatch(name ->
+                                SegmentFiles.offsetOf(name, SegmentFiles.LOG).orElse(Long.MAX_VALUE) <= checkpoint);
     }
 
     /** The records of a topic whose tiering is off may not be back yet, and unconfirmed settings may lack the key. */

@@ -5,17 +5,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.log.checkpoint.EpochStart;
 import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
+import io.moldau.broker.log.checkpoint.TierFile;
+import io.moldau.broker.log.directory.PartitionDirectory;
 import io.moldau.broker.log.producer.ActiveProducer;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.sim.disk.SimDisk;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A log keeps its start and its epochs while the bucket has its first records. */
 class LogTierTest {
@@ -128,6 +133,32 @@ class LogTierTest {
         disk.restore(whole);
         disk.remove(OffsetCheckpoint.LOG_START_OFFSETS);
         assertThat(reopened(disk, "boot-1").logStartOffset()).isEqualTo(2);
+    }
+
+    /** The broker has stopped between the note and the deletion, and an old release has checkpointed the first segment. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theStartOfAnOldReleaseIsNoOrderBelowANotedDeletion(boolean hasBegun) throws IOException {
+        Log log = filled(fixture);
+        deleteLocalBelow(fixture, log, 10);
+        long first = log.localStartOffset();
+        String directory = PartitionDirectory.nameOf(log.partition());
+        fixture.close();
+        new TierFile(0, 28).write(disk, directory);
+        if (hasBegun) {
+            disk.remove(SegmentFiles.path(directory, first, SegmentFiles.SNAPSHOT));
+        }
+        String checkpoint = "0\n1\n%s %d %d\n"
+                .formatted(log.partition().topic(), log.partition().partition(), first);
+        disk.put(OffsetCheckpoint.LOG_START_OFFSETS, checkpoint.getBytes(StandardCharsets.UTF_8));
+
+        for (int start = 0; start < 2; start++) {
+            disk.processDied();
+            Log again = reopened(disk, "boot-1");
+            assertThat(again.orderedStartOffset()).isZero();
+            assertThat(again.logStartOffset()).isZero();
+            assertThat(again.localStartOffset()).isEqualTo(hasBegun ? 28 : first);
+        }
     }
 
     @Test
