@@ -69,8 +69,11 @@ final class LogSwitches {
     private void review(SimNode node, Log log) {
         LogDir before = directories.put(log, log.dir());
         if (before != null && before != log.dir()) {
-            MoveRules.onSwitch(log.partition().toString(), (SimDisk) before.disk(), (SimDisk)
-                    log.dir().disk());
+            MoveRules.onSwitch(
+                    log.partition().toString(),
+                    (SimDisk) before.disk(),
+                    (SimDisk) log.dir().disk(),
+                    log.topicId() != null);
             Runnable action = actions.remove(node.id());
             if (action != null) {
                 world.timeline().afterMicros(0, "a fault meets the switch of " + log.partition(), action);

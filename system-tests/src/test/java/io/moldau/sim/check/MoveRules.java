@@ -1,6 +1,7 @@
 package io.moldau.sim.check;
 
 import io.moldau.broker.log.checkpoint.MoveMarker;
+import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
 import io.moldau.broker.log.directory.PartitionDirectory;
 import io.moldau.sim.disk.SimDisk;
 import java.util.Arrays;
@@ -13,10 +14,16 @@ public final class MoveRules {
 
     private MoveRules() {}
 
-    /** Checks a log that the last event has switched from one disk to another. */
-    public static void onSwitch(String directory, SimDisk from, SimDisk to) {
+    /**
+     * Checks a log that the last event has switched from one disk to another.
+     *
+     * @param hasTopicId otherwise the file with the id is missing or torn, which are the same to a broker
+     */
+    public static void onSwitch(String directory, SimDisk from, SimDisk to, boolean hasTopicId) {
         for (String path : from.paths()) {
-            if (path.startsWith(directory + "/") && !path.matches(".*\\.(deleted|tmp|cleaned)")) {
+            if (path.startsWith(directory + "/")
+                    && !path.matches(".*\\.(deleted|tmp|cleaned)")
+                    && (hasTopicId || !path.endsWith(PartitionMetadataFile.NAME))) {
                 byte[] original = from.bytes(path);
                 byte[] copy = to.exists(path) ? to.bytes(path) : new byte[0];
                 // An active index is longer than its entries, and may have those of truncated batches after them.
