@@ -28,6 +28,9 @@ class FalseAlarmsTest {
     private final Set<List<Derived>> seen = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private final Set<String> alarms = new TreeSet<>();
+    /** The true violations at the last report. A restart may end one between a sample and its report. */
+    private Set<String> lastStrays = Set.of();
+
     private int samples;
 
     /** The samples in which a plain comparison of high watermarks and log ends would have raised an alarm. */
@@ -49,6 +52,7 @@ class FalseAlarmsTest {
         LongStream.range(from, from + seeds).forEach(seed -> {
             Simulation simulation = new Simulation(seed).with("moldau.rules.interval.ms", "200");
             seen.clear();
+            lastStrays = Set.of();
             watch(simulation.world());
             simulation.run();
         });
@@ -104,10 +108,14 @@ class FalseAlarmsTest {
                             ? 0
                             : 1;
                     // These clients commit a counter, whatever the log holds: their violations are real.
-                    RuledCluster.violations(world).stream()
+                    List<String> violations = RuledCluster.violations(world).stream()
                             .filter(violation -> !violation.startsWith("commit_within_log group_id=clerks"))
-                            .filter(violation -> !strayDirectories(world).contains(violation))
+                            .toList();
+                    Set<String> strays = violations.isEmpty() ? Set.of() : strayDirectories(world);
+                    violations.stream()
+                            .filter(violation -> !strays.contains(violation) && !lastStrays.contains(violation))
                             .forEach(violation -> alarms.add("seed " + world.seed() + ": " + violation));
+                    lastStrays = strays;
                 });
         world.timeline()
                 .after(TimeUnit.MILLISECONDS.toNanos(40), Traced.of("the test reads the reports", () -> watch(world)));
