@@ -42,8 +42,10 @@ public record StoreReport(List<Directory> directories) {
         return directories.stream().anyMatch(Directory::lostWrites);
     }
 
-    /** Whether any log was not closed cleanly, so that no checkpoint has its end. */
+    /** Whether any log was not closed cleanly, so that no checkpoint has its end. It may have been removed since a kill. */
     public boolean hasUnclosedLogs() {
-        return directories.stream().anyMatch(each -> each.logs() > 0 && each.endOfLastRun() != LastShutdown.CLEAN);
+        return directories.stream()
+                .anyMatch(each -> each.endOfLastRun() == LastShutdown.KILLED
+                        || (each.endOfLastRun() == LastShutdown.CRASHED && each.logs() > 0));
     }
 }
