@@ -56,6 +56,20 @@ public record LeaderAndIsr(
         return new LeaderAndIsr(leader, 0, isr, LeaderRecoveryState.RECOVERED, 0, controllerEpoch);
     }
 
+    /** This first state for a partition that continues from a bucket, which may lack the last records of a surviving log. */
+    public LeaderAndIsr asRestored(int firstEpoch) {
+        return new LeaderAndIsr(
+                leader,
+                firstEpoch,
+                isr,
+                recoveryState,
+                partitionEpoch,
+                controllerEpoch,
+                lastInSync,
+                firstEpoch,
+                restartEpoch);
+    }
+
     /** The state after the next decision of a controller: it raises both epochs. */
     public LeaderAndIsr next(int newLeader, List<Integer> newIsr, int byControllerEpoch) {
         return next(newLeader, newIsr, byControllerEpoch, !lastInSync.isEmpty());

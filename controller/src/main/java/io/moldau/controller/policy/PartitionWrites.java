@@ -45,7 +45,7 @@ final class PartitionWrites {
         for (PartitionImage partition : partitions) {
             Optional<LeaderAndIsr> first = LeaderElection.initial(
                             partition.replicas(), image::isLive, image::isActive, image.controllerEpoch())
-                    .map(state -> state.above(leaderEpoch - 1));
+                    .map(state -> leaderEpoch > 0 ? state.asRestored(leaderEpoch) : state);
             if (first.isPresent()) {
                 if (!existing.contains(partition.partition())) {
                     builder.write(StoreOp.create(StorePaths.partition(topic, partition.partition()), StoreOp.NO_DATA));

@@ -48,6 +48,9 @@ public final class FollowerLog {
     /** Of an unclean election that this log may have missed, or −1. */
     private int uncleanEpoch = -1;
 
+    /** Of the last unclean election or restore, whether or not this replica is in the ISR; or −1. */
+    private int assignedUncleanEpoch = -1;
+
     /** Of a restart of the ISR that this log may have missed, or −1. */
     private int restartEpoch = -1;
 
@@ -170,6 +173,7 @@ public final class FollowerLog {
         wasInSync = assigned.isr().contains(ports.brokerId());
         // A member of the ISR has caught up with the leader of that election, or with a later one.
         uncleanEpoch = wasInSync ? -1 : assigned.uncleanEpoch();
+        assignedUncleanEpoch = assigned.uncleanEpoch();
         restartEpoch = wasInSync ? -1 : assigned.restartEpoch();
         hasAgreed = false;
         assumedStart = null;
@@ -328,8 +332,10 @@ public final class FollowerLog {
 
     /** Removes the records from {@code offset} on, where the leader's log ends or diverges. */
     public void truncateTo(long offset) {
+        // The first ISR of a restored topic has every live replica, also one whose log is older than the restore.
+        int missed = log.epochs().latestEpoch() >= 0 ? assignedUncleanEpoch : uncleanEpoch;
         truncate(
-                Proof.againstDivergence(log, offset, uncomparedEnd, uncleanEpoch, restartEpoch),
+                Proof.againstDivergence(log, offset, uncomparedEnd, missed, restartEpoch),
                 () -> log.truncateTo(offset, nowMs()));
     }
 
