@@ -207,7 +207,34 @@ final class Claim implements Duty {
                     ? lacks(start, Math.min(found.startOffset(), log.localStartOffset()))
                     : completedFuture(start);
         }
-        return new ContentCheck(replica).sameEnd(found, commonEnd(found));
+        return mayHaveReusedDeletedOffsets(found)
+                ? compareBeforeDeleting(found)
+                : new ContentCheck(replica).sameEnd(found, commonEnd(found));
+    }
+
+    /** Whether the disk's records below the manifest's start may be later ones, although their epochs agree. */
+    private boolean mayHaveReusedDeletedOffsets(Manifest found) {
+        return !replica.partition().continuity().isAdopted()
+                && mayShareEpochs(found)
+                && Math.max(log.logStartOffset(), log.head().firstStoredOffset()) < found.startOffset()
+                && Lineage.commonEnd(log, found) > found.startOffset();
+    }
+
+    /** The manifest's start is an order for the disk's records only if an equal segment vouches for them. */
+    private CompletableFuture<Long> compareBeforeDeleting(Manifest found) {
+        int epoch = manifests.leaderEpoch();
+        return new ContentCheck(replica)
+                .sameEnd(found, Lineage.commonEnd(log, found))
+                .thenCompose(same -> {
+                    if (manifests.leaderEpoch() != epoch) {
+                        return failedFuture(new IOException("the leader has changed"));
+                    } else if (same > found.startOffset()) {
+                        return completedFuture(Math.min(same, commonEnd(found)));
+                    }
+                    log.advanceLogStartOffset(
+                            Math.min(found.startOffset(), log.head().firstStoredOffset()));
+                    return completedFuture(log.logStartOffset());
+                });
     }
 
     private CompletableFuture<Manifest> agree(Manifest found) {
