@@ -36,6 +36,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +66,12 @@ final class Operations {
 
     /** Destroyed records of which health need not speak. */
     private final Set<Value> writtenOff = new HashSet<>();
+
+    /** Records that an unclean election has given up, and that no running broker has had since. */
+    private final Set<Value> givenUp = new HashSet<>();
+
+    /** Records that a confirmed retention may delete if a backup brings them back. */
+    private final Set<Value> expired = new HashSet<>();
 
     /** What has happened that neither the records nor the roles show. */
     private final Set<String> traces = new TreeSet<>();
@@ -105,7 +112,7 @@ final class Operations {
 
     /** Whether a fault has destroyed the record, and the operator has accepted that or no trace of it is left. */
     boolean isWrittenOff(Owed record) {
-        return record.isDestroyed() && writtenOff.contains(record.value());
+        return record.isDestroyed() && (writtenOff.contains(record.value()) || givenUp.contains(record.value()));
     }
 
     /** Also for a step that replaces a disk or the store, and with it what that knew of the records. */
@@ -113,8 +120,32 @@ final class Operations {
         world.records().owed().stream().filter(Owed::isDestroyed).forEach(record -> writtenOff.add(record.value()));
     }
 
+    /** Whether neither the bucket nor a running broker has the record. */
+    boolean isOutOfReach(Owed record) {
+        return record.places().stream()
+                .allMatch(place -> world.brokers().stream()
+                        .anyMatch(node -> node.broker() == null
+                                && place.startsWith(node.disk().name() + "/")));
+    }
+
+    private Set<Value> outOfReach() {
+        return world.records().owed().stream()
+                .filter(this::isOutOfReach)
+                .map(Owed::value)
+                .collect(Collectors.toSet());
+    }
+
     /** Forgets the mistakes that the brokers have had their chance to act on. */
     void afterStep() {
+        if (!expired.isEmpty() && cluster.leader().isPresent() && !cluster.isUnconfirmed()) {
+            world.records().owed().stream()
+                    .filter(record -> expired.contains(record.value()) && !record.isDestroyed())
+                    .filter(record -> record.offset() < world.replicas().startOffset(ID))
+                    .forEach(world.records()::release);
+        }
+        if (!givenUp.isEmpty()) {
+            givenUp.retainAll(outOfReach());
+        }
         cluster.leader().ifPresent(leader -> {
             if (rewound.contains(leader)) {
                 writeOff(); // no other log shows the broker what its own lacks
@@ -267,6 +298,11 @@ final class Operations {
         recover();
     }
 
+    /** Whether the brokers have founded another cluster, which lacks the topic. */
+    boolean isNewCluster() {
+        return traces.contains("new cluster") && cluster.replicas().isEmpty();
+    }
+
     void restoreStore() {
         writeOff();
         cluster.whileKilled(world.brokers(), () -> {
@@ -311,6 +347,12 @@ final class Operations {
             Matcher announced = ANNOUNCED.matcher(printed);
             if (announced.find()) {
                 world.records().release(ID, start + Long.parseLong(announced.group(1)));
+            }
+            if (!"-1".equals(world.store().settings(ID.topic()).get("retention.ms"))) {
+                // No command can announce what only a backup has, and the confirmed retention covers it.
+                world.records().owed().stream()
+                        .filter(record -> record.isDestroyed() && record.value().sequence() < SmallCluster.OLD_RECORDS)
+                        .forEach(record -> expired.add(record.value()));
             }
         }
     }
@@ -424,6 +466,7 @@ final class Operations {
         commands.ask(admin -> admin.partitions().elect(List.of(ID), true));
         if (world.store().leader(ID) >= 0) {
             writeOff(); // the command says which records it gives up
+            givenUp.addAll(outOfReach());
         }
     }
 

@@ -95,10 +95,25 @@ final class SequenceRules {
                 .toList();
         requireListed(setAside);
         if ((asksHealth || (setAside.isEmpty() && !isAlarmed())) && !isRestoreRefused(taken)) {
-            requireReported(hidden.stream()
+            List<Owed> missed = hidden.stream()
+                    .filter(record -> !isOnRefusedDisk(record))
                     .filter(record -> !operations.isWrittenOff(record) || isInHole(record) || isLossNoted())
-                    .toList());
+                    .toList();
+            if (missed.isEmpty() || !saysHealthy()) {
+                return;
+            } else if (!isOffline || cluster.leader().isEmpty()) {
+                throw Rule.LOSS_IS_REPORTED.broken(ID, describe(missed));
+            }
+            // A slow leader has become ready between the consumer's attempt and the report.
+            cluster.awaitRest();
+            operations.afterStep();
+            requireAll(taken, asksHealth);
         }
+    }
+
+    /** A broker does not start with the disk of a former cluster, so the new one cannot learn of its records. */
+    private boolean isOnRefusedDisk(Owed record) {
+        return operations.isNewCluster() && !record.isDestroyed() && operations.isOutOfReach(record);
     }
 
     /** A new cluster knows of no topic, and the command has named the file that the bucket lacks. */
@@ -242,16 +257,11 @@ final class SequenceRules {
         return stray.startOffset() <= record.offset() && record.offset() < stray.endOffset();
     }
 
-    private void requireReported(List<Owed> hidden) {
-        if (hidden.isEmpty()) {
-            return;
-        }
+    private boolean saysHealthy() {
         cluster.holdsWithin(ALARM_LIMIT_MS, this::isAlarmed);
         HealthReport health = new SimCommands(world).health();
         Advice.requireSteps(health);
-        if (health.verdict() == HealthReport.Verdict.HEALTHY) {
-            throw Rule.LOSS_IS_REPORTED.broken(ID, describe(hidden));
-        }
+        return health.verdict() == HealthReport.Verdict.HEALTHY;
     }
 
     private boolean isAlarmed() {

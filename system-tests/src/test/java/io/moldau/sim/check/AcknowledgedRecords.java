@@ -91,6 +91,11 @@ public final class AcknowledgedRecords {
                 .removeIf(entry -> entry.getKey().partition().equals(partition) && entry.getValue() < beforeOffset);
     }
 
+    /** An order of the user covers this record. */
+    public void release(Owed record) {
+        owed.remove(new Stored.Id(record.partition(), record.value()));
+    }
+
     /** The user orders retention or compaction, which may delete any record of the topic from now on. */
     public void onRetention(String topic) {
         topics.remove(topic);
