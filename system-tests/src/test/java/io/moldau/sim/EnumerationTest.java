@@ -54,7 +54,7 @@ class EnumerationTest {
 
     /** Samples beyond those of {@link #longerSequences} on which a safeguard or an exemption depends. */
     @ParameterizedTest
-    @ValueSource(longs = {439, 825, 932, 1147, 1417, 1478, 2440, 4312, 4653, 5298})
+    @ValueSource(longs = {439, 825, 932, 1147, 1417, 1478, 2343, 2440, 2503, 3324, 3570, 4312, 4653, 5298})
     void hardSamples(long seed) {
         assertThatCode(sample(seed)::run).doesNotThrowAnyException();
     }
