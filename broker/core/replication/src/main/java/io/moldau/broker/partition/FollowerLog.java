@@ -60,6 +60,9 @@ public final class FollowerLog {
     /** Whether the controller had this replica in the ISR when it began to follow. */
     private boolean wasInSync;
 
+    /** The opposite, but false before the first leader. */
+    private boolean wasOutOfSync;
+
     /** Whether the log has taken a response of its present leader. */
     private boolean hasAgreed;
 
@@ -171,6 +174,11 @@ public final class FollowerLog {
         followedEpoch = assigned.leaderEpoch();
         isAdded = assigned.adding().contains(ports.brokerId());
         wasInSync = assigned.isr().contains(ports.brokerId());
+        if (wasInSync && wasOutOfSync) {
+            // A leader has compared this log and admitted it, even if its response is still outstanding.
+            uncomparedEnd = 0;
+        }
+        wasOutOfSync = !wasInSync;
         // A member of the ISR has caught up with the leader of that election, or with a later one.
         uncleanEpoch = wasInSync ? -1 : assigned.uncleanEpoch();
         assignedUncleanEpoch = assigned.uncleanEpoch();

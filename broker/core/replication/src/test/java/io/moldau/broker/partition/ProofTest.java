@@ -329,6 +329,20 @@ class ProofTest {
         assertSetAside("from offset 3 on");
     }
 
+    /** It may be the next leader, so an empty log would hide acknowledged records. */
+    @Test
+    void aReplicaThatALeaderHasAdmittedToTheIsrTruncatesAsUsual() throws Exception {
+        fixture.follow(ZERO, TOPIC_ID, 4, BROKER, BOTH, BOTH);
+        fixture.append(ZERO, Batches.of(2, 1), 1, 0);
+        unconfirm();
+        fixture.follow(ZERO, TOPIC_ID, 5, 2, List.of(2), BOTH);
+        fixture.follow(ZERO, TOPIC_ID, 6, 2, BOTH, BOTH);
+        truncateTo(3);
+
+        assertThat(strays()).isEmpty();
+        assertThat(fixture.find(ZERO).log().endOffset()).isEqualTo(3);
+    }
+
     @Test
     void anAdoptedStrayServesItsRecordsUnderTheNewTopicId() throws IOException {
         fixture.create(ZERO, OTHER_ID);
