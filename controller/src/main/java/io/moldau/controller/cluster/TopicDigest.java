@@ -13,7 +13,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checksums of all that the store holds about topics and partitions, by which two copies are compared without sending
+ * Checksums of the topics' ids and assignments and the partitions' states, by which two copies are compared without sending
  * either. A topic's name chooses one of {@link #SLOTS} sums, so that a difference in one topic leaves most others
  * confirmed. Topics that are being deleted do not count. Immutable.
  *

@@ -60,7 +60,7 @@ public final class FollowerLog {
     /** Whether the controller had this replica in the ISR when it began to follow. */
     private boolean wasInSync;
 
-    /** The opposite, but false before the first leader. */
+    /** Whether this replica last began to follow outside the ISR; false until it has had a leader. */
     private boolean wasOutOfSync;
 
     /** Whether the log has taken a response of its present leader. */

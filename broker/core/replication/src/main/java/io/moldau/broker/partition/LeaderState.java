@@ -325,7 +325,7 @@ final class LeaderState {
      */
     boolean checkLag() {
         long nowMs = ports.nowMs();
-        // First: the high watermark must not wait for a follower that counts as gone here, and its replies may append.
+        // Set before the high watermark advances: a reply that this releases may append, which ends the rest.
         resting = followers.entrySet().stream()
                 .allMatch(each -> each.getValue().endOffset() >= log.endOffset()
                         || (!isr.mayContain(each.getKey()) && lags(each.getKey(), nowMs)));
