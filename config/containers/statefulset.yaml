@@ -41,7 +41,7 @@ spec:
       securityContext: {runAsNonRoot: true, fsGroup: 1000}
       containers:
         - name: broker
-          image: moldau:0.9.0
+          image: moldau:0.9.1
           env:
             - name: KAFKA_NODE_ID
               valueFrom:
