@@ -358,6 +358,8 @@ final class LogDurability {
      */
     void persistTruncation(boolean lowered) throws IOException {
         FlushHandle truncated = segments.active().flushHandle();
+        // An empty log that has restarted at a later offset must not pass for that of a later topic either.
+        boolean withDirectory = !directoryDurable;
         pendingTruncations++;
         context.inBackground(
                 "making durable a truncation of",
@@ -365,7 +367,11 @@ final class LogDurability {
                     try (truncated) {
                         truncated.force();
                     }
-                    context.disk().syncDirectory(context.directory());
+                    if (withDirectory) {
+                        forceDirectory();
+                    } else {
+                        context.disk().syncDirectory(context.directory());
+                    }
                     if (lowered) {
                         context.dir().writeLowered();
                     }

@@ -1,6 +1,7 @@
 package io.moldau.broker.log;
 
 import io.moldau.broker.log.checkpoint.EpochStart;
+import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
 import io.moldau.broker.log.checkpoint.TierFile;
 import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.segment.SegmentList;
@@ -296,6 +297,8 @@ public final class LogTier {
                     if (file == null) {
                         TierFile.delete(context.disk(), context.directory());
                     } else {
+                        // A log without its id would pass for that of any topic of this name, with other objects.
+                        PartitionMetadataFile.force(context.disk(), context.directory());
                         file.write(context.disk(), context.directory());
                     }
                     return true;

@@ -13,6 +13,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Records that replace truncated ones are not trusted because the truncated ones were durable. */
 class TruncationTest {
@@ -61,6 +63,22 @@ class TruncationTest {
         assertThat(onDisk(OffsetCheckpoint.HIGH_WATERMARKS)).isEqualTo(10);
         assertThat(follow(log, 10)).isPositive();
         assertThat(log.endOffset()).isEqualTo(11);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    void anEmptyLogThatHasRestartedKeepsItsTopicIdInACrash(long seed) throws IOException {
+        fixture.open();
+        Log log = fixture.log();
+        fixture.run(() -> log.truncateFullyAndStartAt(60, fixture.nowMs()));
+        fixture.scheduler.runReady();
+
+        disk.crash(new SplittableRandom(seed));
+        LogFixture next = new LogFixture(disk);
+        next.open();
+
+        assertThat(next.log().endOffset()).isEqualTo(60);
+        assertThat(next.log().topicId()).isEqualTo(LogFixture.TOPIC_ID);
     }
 
     @Test

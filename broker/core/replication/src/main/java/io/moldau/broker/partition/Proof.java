@@ -70,7 +70,7 @@ final class Proof {
             return false;
         }
         return log.topicId() == null
-                ? assigned.replica() == ReplicaStatus.NEW && log.sizeInBytes() > 0
+                ? assigned.replica() == ReplicaStatus.NEW && log.endOffset() > 0
                 : !assigned.topicId().equals(log.topicId());
     }
 
