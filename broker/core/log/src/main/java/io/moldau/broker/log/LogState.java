@@ -8,6 +8,7 @@ import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentList;
 import io.moldau.config.TopicConfig;
+import io.moldau.config.TopicTiering;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.record.RecordBatch;
@@ -371,7 +372,10 @@ final class LogState {
         onStart.run();
     }
 
-    /** Deletes the oldest segments that are below the start or beyond the topic's limits; returns how many. */
+    /**
+     * Deletes the oldest segments that are below the start or beyond the topic's limits; returns how many.
+     * Those of a tiered topic go in the first round after their order is durable.
+     */
     int deleteOldSegments(TopicConfig config, long nowMs) {
         try {
             // While the bucket has older records, the limits apply to these first: the leader raises the start.
@@ -383,6 +387,12 @@ final class LogState {
                 long deletedEnd = segments.get(count - 1).endOffset();
                 Assert.atMost(
                         deletedEnd, highWatermark, context.partition(), "retention deletes only what is replicated");
+                if (deletedEnd > durability.durableStart()
+                        && TopicTiering.of(config).enabled()) {
+                    // After a kill, a start without a stored order would look like a loss, and stop the uploads.
+                    raiseStart(deletedEnd);
+                    count = Math.max(0, segments.floor(durability.durableStart()));
+                }
             }
             if (count == segments.size()) {
                 roll(end, config.segments(), nowMs);

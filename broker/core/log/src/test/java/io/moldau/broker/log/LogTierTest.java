@@ -107,6 +107,21 @@ class LogTierTest {
     }
 
     @Test
+    void retentionStoresItsOrderBeforeASegmentOfATieredTopicGoes() {
+        fixture.with("retention.bytes", 1).with("remote.storage.enable", true);
+        Log log = filled(fixture);
+        String first = "topic-0/%020d.log".formatted(0);
+
+        fixture.run(() -> log.deleteOldSegments(fixture.nowMs()));
+        assertThat(log.logStartOffset()).isGreaterThan(log.durableStartOffset());
+        assertThat(disk.exists(first)).isTrue();
+
+        fixture.scheduler.runReady();
+        fixture.run(() -> log.deleteOldSegments(fixture.nowMs()));
+        assertThat(disk.exists(first)).isFalse();
+    }
+
+    @Test
     void aTruncationIntoTheBucketsRecordsKeepsTheStart() {
         Log log = filled(fixture);
         deleteLocalBelow(fixture, log, 25);
