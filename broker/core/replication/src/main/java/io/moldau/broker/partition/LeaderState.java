@@ -269,7 +269,10 @@ final class LeaderState {
         if (offset < log.endOffset()) {
             wake();
         }
-        if (!isr.mayContain(replica.brokerId()) && mayJoin(replica.brokerId(), offset) && negotiation.mayPropose()) {
+        if (!isr.mayContain(replica.brokerId())
+                && mayJoin(replica.brokerId(), offset)
+                && !hasUncompared(offset, logStartOffset)
+                && negotiation.mayPropose()) {
             List<Integer> larger = new ArrayList<>(role().isr());
             larger.add(replica.brokerId());
             propose(larger);
@@ -288,6 +291,14 @@ final class LeaderState {
                 && offset >= epochStartOffset
                 && offset >= replicatedEnd()
                 && ports.replication().isAlive().test(replica);
+    }
+
+    /**
+     * Whether a follower has records, and all of them lie below the ordered start. No epoch is left to show that they
+     * were ever committed, and as a leader it would serve them. The response makes it delete them.
+     */
+    private boolean hasUncompared(long offset, long logStartOffset) {
+        return offset <= log.orderedStartOffset() && logStartOffset >= 0 && logStartOffset < offset;
     }
 
     /**

@@ -91,6 +91,25 @@ class LeaderStateTest {
         assertThat(refused.highWatermarkSure()).isTrue();
     }
 
+    @Test
+    void aFollowerWithRecordsThatCannotBeComparedJoinsOnceItHasDeletedThem() {
+        lead(0, BROKER, TWO);
+        append(1);
+        fetch(TWO, 1);
+        fixture.on(ZERO, shard -> {
+            shard.require(ZERO).log().advanceLogStartOffset(1);
+            return true;
+        });
+
+        fetch(THREE, 1);
+        assertThat(fixture.on(ZERO, shard -> shard.require(ZERO).state()).maximalIsr())
+                .containsExactly(BROKER, TWO);
+
+        fixture.fetchAs(THREE, ZERO, 1, -1, 1);
+        assertThat(fixture.on(ZERO, shard -> shard.require(ZERO).state()).maximalIsr())
+                .containsExactly(BROKER, TWO, THREE);
+    }
+
     // How far records are replicated
 
     @Test

@@ -356,6 +356,10 @@ public final class PartitionFixture {
 
     /** Reads on behalf of a follower that stands at {@code offset}. */
     public ReadResult fetchAs(int follower, TopicPartition id, long offset, int lastEpoch) {
+        return fetchAs(follower, id, offset, lastEpoch, 0);
+    }
+
+    ReadResult fetchAs(int follower, TopicPartition id, long offset, int lastEpoch, long logStartOffset) {
         ReadResult result = on(
                 id,
                 shard -> shard.require(id)
@@ -365,7 +369,7 @@ public final class PartitionFixture {
                                 offset,
                                 shard.require(id).role().leaderEpoch(),
                                 lastEpoch,
-                                0,
+                                logStartOffset,
                                 1 << 20,
                                 true,
                                 true,
