@@ -3,6 +3,7 @@ package io.moldau.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.log.checkpoint.MetaProperties;
+import io.moldau.broker.log.checkpoint.ShutdownMarker;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.store.ConfigChangeNode;
 import io.moldau.controller.store.ConfigNode;
@@ -12,6 +13,7 @@ import io.moldau.controller.store.StorePaths;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.client.SimWriter;
 import io.moldau.sim.client.SimWriter.Acks;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +61,24 @@ class RestartStoriesTest {
 
         assertThat(world.zooKeeper().tree().paths()).doesNotContain(StorePaths.CLUSTER_ID);
         assertThat(world.broker(1).refusals().get(0)).contains("the quorum is empty", "moldau recover");
+    }
+
+    @Test
+    void aDiskOfTheLastRunIsNoticedAlthoughTheClusterHasNotChangedSince() {
+        World world = new World(1);
+        world.addBrokers(1);
+        world.runFor(5_000);
+        SimNode node = world.broker(1);
+        SimDisk.Copy old = node.disk().copy("");
+        node.kill();
+        node.start();
+        world.runFor(5_000);
+
+        node.kill();
+        node.disk().restore(old);
+        node.start();
+
+        world.runUntil(() -> !node.disk().exists(ShutdownMarker.BOOT_NAME), 10_000, "the mark of lost writes");
     }
 
     private static long startOffset(World world) {

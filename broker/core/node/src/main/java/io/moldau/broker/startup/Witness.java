@@ -206,6 +206,8 @@ public final class Witness {
     /** Counts from now on. Not before the registration: another process may have this broker's id. */
     public void start() {
         counting = true;
+        // Twice, because a copy of the disk from the last run passes for a current one while it is only one behind.
+        count();
         count();
     }
 
