@@ -72,6 +72,37 @@ class BegunAnewStoriesTest {
     }
 
     @Test
+    void theAlarmOutlivesAKillAsSoonAsTheEmptyLogExists() {
+        SimNode node = startWith(1);
+        world.runFor(10_000);
+        world.invariants().suspend();
+        node.hold();
+        world.diskMistakes().remove(1, 0, "orders-0");
+        node.start();
+        world.runUntil(() -> node.disk().exists("orders-0"), 60_000, "the empty log");
+
+        restart(node, () -> {});
+
+        assertThat(alarms(node)).singleElement().asString().contains("orders-0");
+    }
+
+    @Test
+    void aLogThatVanishesWithAllCheckpointsRaisesTheAlarm() {
+        SimNode node = startWith(1);
+        world.runFor(10_000);
+        world.invariants().suspend();
+        assertThat(new String(node.disk().bytes(".moldau_witness"), StandardCharsets.UTF_8))
+                .contains("\nlisted=true\n");
+
+        restart(
+                node,
+                () -> List.of("orders-0", "replication-offset-checkpoint", "recovery-point-offset-checkpoint")
+                        .forEach(node.disk()::remove));
+
+        assertThat(alarms(node)).singleElement().asString().contains("orders-0");
+    }
+
+    @Test
     void theAlarmEndsWithTheTopic() {
         SimNode node = startWith(1);
         world.runFor(10_000);

@@ -180,6 +180,14 @@ final class LoadedTier {
         return lacksConsent ? file.startOffset() : Math.max(checkpoint, file.startOffset());
     }
 
+    /** Whether no order, no bucket, and no retention under Kafka, which stores no order, explains a log's start. */
+    boolean isUnexplained(long start, TopicConfig config) {
+        return checkpoint() < start
+                && file == null
+                && !mayBeTiered(config)
+                && (checkpoint() > 0 || !LogHead.hasLimits(config.retention()));
+    }
+
     private long checkpoint() {
         return context.dir().logStartOffsets().get(context.partition(), 0);
     }

@@ -129,7 +129,7 @@ public final class LogHead {
                         || cursor.batch().baseOffset() >= offset);
     }
 
-    private static boolean hasLimits(TopicConfig.Retention rules) {
+    static boolean hasLimits(TopicConfig.Retention rules) {
         return rules.enabled() && (rules.maxAgeMs() >= 0 || rules.maxBytes() >= 0);
     }
 

@@ -199,7 +199,13 @@ public final class LogLoader {
         long durable = clean ? endOffset : Math.min(endOffset, recoveryPoint);
         context.dir().recoveryPoints().set(context.partition(), durable);
         long highWatermark = context.dir().highWatermarks().get(context.partition(), 0);
-        if (highWatermark > endOffset) {
+        // The epochs are the last witness of oldest segments that have vanished with their indexes.
+        boolean mayLackHead = !files.contains(LeaderEpochFile.NAME)
+                && lastRun != LastShutdown.CRASHED
+                && !epochs.entries().isEmpty()
+                && !wasDeleting
+                && found.tier().isUnexplained(startOffset, config);
+        if (highWatermark > endOffset || mayLackHead) {
             context.dir().shortLogs().add(context.partition());
         }
         // The entry lists the log.

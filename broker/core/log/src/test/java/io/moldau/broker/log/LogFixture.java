@@ -135,13 +135,14 @@ final class LogFixture {
     Log log(TopicPartition partition, ReplicaStatus replica) {
         var created = new ArrayList<Log>();
         var errors = new ArrayList<Throwable>();
-        storeLoop.execute(() -> store().create(partition, TOPIC_ID, topicConfig(), replica, (log, error) -> {
-            if (log != null) {
-                created.add(log);
-            } else if (error != null) {
-                errors.add(error);
-            }
-        }));
+        storeLoop.execute(() -> store().create(
+                        partition, TOPIC_ID, topicConfig(), replica, (dir, create) -> create.run(), (log, error) -> {
+                            if (log != null) {
+                                created.add(log);
+                            } else if (error != null) {
+                                errors.add(error);
+                            }
+                        }));
         scheduler.runReady();
         if (created.isEmpty()) {
             if (errors.get(0) instanceof ApiException refusal) {

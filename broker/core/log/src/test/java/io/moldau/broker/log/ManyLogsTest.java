@@ -212,7 +212,12 @@ class ManyLogsTest {
         for (int i = 0; i < 500; i++) {
             var partition = new TopicPartition("many", i);
             spread.storeLoop.execute(() -> store.create(
-                    partition, LogFixture.TOPIC_ID, spread.topicConfig(), ReplicaStatus.NEW, (log, error) -> {
+                    partition,
+                    LogFixture.TOPIC_ID,
+                    spread.topicConfig(),
+                    ReplicaStatus.NEW,
+                    (dir, create) -> create.run(),
+                    (log, error) -> {
                         if (log != null) {
                             created.add(log);
                         }

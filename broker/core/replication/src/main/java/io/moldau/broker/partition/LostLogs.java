@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The partitions that this broker leads with an empty log in place of a lost one, or with a log that is known to have
- * lost its end, and their alarm. A file in the log
+ * lost records, and their alarm. A file in the log
  * directory lists them, so the alarm outlives a restart. It ends when an operator deletes the file, or when a mounted
  * volume hides it. Owned by the store's loop.
  */
@@ -106,18 +106,24 @@ public final class LostLogs {
         }
     }
 
-    void onCreated(AssignedReplica assigned, LogDir dir) {
+    /** Runs {@code create} once a loss is on the disk: after a restart, the empty log would look like an unused one. */
+    void beforeCreation(AssignedReplica assigned, boolean leads, LogDir dir, Runnable create) {
         Listing listing = lost.get(dir);
         ReplicaStatus status = assigned.replica();
         if (mayLackLogs && status != ReplicaStatus.NEW) {
             replaced.add(assigned.partition());
+            if (listing != null && (leads || status == ReplicaStatus.ALONE)) {
+                listing.add(assigned.partition(), create);
+                return;
+            }
         } else if (isFirstRequest && status == ReplicaStatus.WITHOUT_LEADER && listing != null) {
             // The first run on a new disk refuses such a log. With it, the controller elects a replica that may be
             // behind.
             presumed.add(assigned.partition());
-            listing.partitions.add(assigned.partition());
-            listing.onChange();
+            listing.add(assigned.partition(), create);
+            return;
         }
+        create.run();
     }
 
     /** The controller's first request names every replica that the broker has had; later ones are new to it. */
@@ -135,18 +141,19 @@ public final class LostLogs {
         Listing listing = leader >= 0 && replaced.remove(log.partition()) && leads ? lost.get(log.dir()) : null;
         if (listing != null) {
             if (log.dir().shortLogs().contains(log.partition())) {
-                LOG.warn("{} leads with a log that has lost its last acknowledged records", log.partition());
+                LOG.warn("{} leads with a log that has lost acknowledged records", log.partition());
             } else {
                 LOG.error(
                         "{} has lost its log, and no other replica has one: it leads with an empty log",
                         log.partition());
             }
-            listing.partitions.add(log.partition());
-            listing.onChange();
+            if (listing.partitions.add(log.partition())) {
+                listing.onChange();
+            }
         }
     }
 
-    /** A replica leads although it has seen later records in the bucket. Any thread. */
+    /** A leader lacks records that it has seen in the bucket. Any thread. */
     public void onShortLeader(TopicPartition partition, LogDir dir) {
         loop.execute(() -> {
             Listing listing = lost.get(dir);
@@ -205,6 +212,7 @@ public final class LostLogs {
         final LogDir dir;
         final Background background;
         final NavigableSet<TopicPartition> partitions = new TreeSet<>();
+        private final List<Runnable> waiting = new ArrayList<>();
         boolean isChanged;
         private boolean isBusy;
         private Loop.@Nullable Timer timer;
@@ -214,6 +222,19 @@ public final class LostLogs {
             this.background = background;
         }
 
+        /** Runs {@code then} when the file has the partition, or cannot get it; never once the broker stops. */
+        void add(TopicPartition partition, Runnable then) {
+            partitions.add(partition);
+            waiting.add(then);
+            onChange();
+        }
+
+        private List<Runnable> takeWaiting() {
+            List<Runnable> taken = List.copyOf(waiting);
+            waiting.clear();
+            return taken;
+        }
+
         void onChange() {
             isChanged = true;
             report();
@@ -221,18 +242,23 @@ public final class LostLogs {
         }
 
         void proceed() {
-            if (isBusy || stopped || !dir.isOnline() || (!isChanged && partitions.isEmpty())) {
+            if (isBusy || stopped || (!isChanged && partitions.isEmpty())) {
+                return;
+            } else if (!dir.isOnline()) {
+                takeWaiting().forEach(Runnable::run);
                 return;
             } else if (timer != null) {
                 timer.cancel();
             }
             List<TopicPartition> toWrite = isChanged ? List.copyOf(partitions) : null;
+            List<Runnable> covered = takeWaiting();
             isChanged = false;
             isBusy = true;
             background.run(() -> toWrite == null ? dir.disk().exists(FILE) : write(toWrite), loop, (exists, error) -> {
                 isBusy = false;
                 if (error instanceof IOException e) {
                     dir.fail("writing " + FILE, e);
+                    proceed();
                 } else if (isChanged) {
                     proceed();
                 } else if (Boolean.FALSE.equals(exists)) {
@@ -240,6 +266,9 @@ public final class LostLogs {
                     report();
                 } else {
                     timer = loop.schedule(LOOK_MS, this::proceed);
+                }
+                if (!stopped) {
+                    covered.forEach(Runnable::run);
                 }
             });
         }

@@ -278,18 +278,21 @@ public final class Replicas {
 
     private void create(AssignedReplica assigned, Consumer<ErrorCode> done) {
         TopicPartition partition = assigned.partition();
+        boolean leads = assigned.state().leader() == partitions.brokerId();
+        BiConsumer<LogDir, Runnable> noteLoss = (dir, create) -> lostLogs.beforeCreation(assigned, leads, dir, create);
         topicConfigs.accept(
                 partition.topic(),
-                config -> store.create(partition, assigned.topicId(), config, assigned.replica(), (log, error) -> {
-                    withoutLog.set(partition, error instanceof ApiException);
-                    if (log != null) {
-                        lostLogs.onCreated(assigned, log.dir());
-                        applyMissedConfig(log, config);
-                        apply(partitions.shardOf(partition), List.of(new RoleChange(log, assigned, done)));
-                    } else {
-                        done.accept(error instanceof ApiException e ? e.error() : ErrorCode.UNKNOWN_SERVER_ERROR);
-                    }
-                }));
+                config -> store.create(
+                        partition, assigned.topicId(), config, assigned.replica(), noteLoss, (log, error) -> {
+                            withoutLog.set(partition, error instanceof ApiException);
+                            if (log != null) {
+                                applyMissedConfig(log, config);
+                                apply(partitions.shardOf(partition), List.of(new RoleChange(log, assigned, done)));
+                            } else {
+                                done.accept(
+                                        error instanceof ApiException e ? e.error() : ErrorCode.UNKNOWN_SERVER_ERROR);
+                            }
+                        }));
     }
 
     /** A change of configuration reaches only existing replicas, so a log that is being created misses it. */

@@ -23,6 +23,18 @@ public record WitnessFile(long count, List<String> settings, Map<String, Integer
 
     private static final String LEVEL = "level.";
 
+    private static final String LISTED = "listed";
+
+    /** Whether the directory had the checkpoint that lists its logs when the file was written; false if that is unknown. */
+    public static boolean hadListOfLogs(Disk disk) throws IOException {
+        try {
+            PropertiesFile file = PropertiesFile.read(disk, NAME);
+            return file != null && Boolean.parseBoolean(file.values().getProperty(LISTED));
+        } catch (MalformedFileException e) {
+            return false;
+        }
+    }
+
     /** The file of a log directory, or null if there is none. */
     public static @Nullable WitnessFile read(Disk disk) throws IOException, MalformedFileException {
         PropertiesFile file = PropertiesFile.read(disk, NAME);
@@ -45,6 +57,9 @@ public record WitnessFile(long count, List<String> settings, Map<String, Integer
         PropertiesFile.putList(values, "settings", settings);
         levels.forEach((feature, level) -> values.setProperty(LEVEL + feature, level.toString()));
         PropertiesFile.putList(values, "tiered", tiered);
+        if (disk.exists(OffsetCheckpoint.HIGH_WATERMARKS)) {
+            values.setProperty(LISTED, "true");
+        }
         PropertiesFile.write(disk, NAME, values);
     }
 }

@@ -217,7 +217,7 @@ public final class LogDir {
         return lostWrites;
     }
 
-    /** The logs that ended below their stored high watermark when they were opened. Any thread may add one. */
+    /** The logs that were opened without their oldest records, or ended below their stored high watermark. Any thread may add one. */
     public Set<TopicPartition> shortLogs() {
         return shortLogs;
     }

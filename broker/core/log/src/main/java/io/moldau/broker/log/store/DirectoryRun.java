@@ -4,8 +4,10 @@ import io.moldau.broker.log.checkpoint.LastShutdown;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.MetaProperties;
 import io.moldau.broker.log.checkpoint.MoveMarker;
+import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
 import io.moldau.broker.log.checkpoint.ShutdownMarker;
 import io.moldau.broker.log.checkpoint.WholeFile;
+import io.moldau.broker.log.checkpoint.WitnessFile;
 import io.moldau.broker.log.directory.ChunkFiles;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.directory.LogDirFailure;
@@ -159,6 +161,12 @@ final class DirectoryRun {
                     vanished.size(),
                     dir,
                     Collections.min(vanished));
+            dir.markLostWrites();
+        } else if (!names.contains(OffsetCheckpoint.HIGH_WATERMARKS) && WitnessFile.hadListOfLogs(dir.disk())) {
+            LOG.warn(
+                    "{} has vanished from {}, and logs may have gone with it: the replicas of this broker may lack records",
+                    OffsetCheckpoint.HIGH_WATERMARKS,
+                    dir);
             dir.markLostWrites();
         }
     }

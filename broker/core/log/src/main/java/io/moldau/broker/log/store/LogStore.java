@@ -262,6 +262,7 @@ public final class LogStore {
      *
      * @param replica what the controller knows of the replica. Unless it is new, no log is created while a directory is
      *     offline that may hold the existing one: followers would truncate their logs to match an empty leader
+     * @param before receives the directory of a log that does not exist yet, and the action that creates it
      * @param done receives the log, or an {@link ApiException} that says why there is none
      */
     public void create(
@@ -269,6 +270,7 @@ public final class LogStore {
             Uuid topicId,
             TopicConfig topicConfig,
             ReplicaStatus replica,
+            BiConsumer<LogDir, Runnable> before,
             BiConsumer<@Nullable Log, @Nullable Throwable> done) {
         loop.assertOnLoop();
         queues.enqueue(partition, () -> {
@@ -286,7 +288,7 @@ public final class LogStore {
                 return;
             }
             var context = new LogContext(partition, dir, loopOf.apply(partition), services, clock);
-            creation.create(context, topicId, topicConfig, (log, error) -> {
+            Runnable create = () -> creation.create(context, topicId, topicConfig, (log, error) -> {
                 if (log != null) {
                     add(log);
                 } else {
@@ -294,6 +296,7 @@ public final class LogStore {
                 }
                 finish(partition, done, log, error);
             });
+            before.accept(dir, create);
         });
     }
 
