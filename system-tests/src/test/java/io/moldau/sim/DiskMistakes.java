@@ -3,7 +3,9 @@ package io.moldau.sim;
 import io.moldau.broker.log.checkpoint.TierFile;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.disk.SimDisk;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -13,6 +15,9 @@ import java.util.stream.IntStream;
 public final class DiskMistakes {
 
     private final World world;
+
+    /** The brokers that have got a copy in the place of their files. */
+    private final Set<Integer> restored = new HashSet<>();
 
     DiskMistakes(World world) {
         this.world = world;
@@ -40,9 +45,21 @@ public final class DiskMistakes {
     public void restore(int broker, int disk, SimDisk.Copy copy) {
         SimDisk changed = world.broker(broker).disk(disk);
         change(broker, changed, copy.path(), "is replaced by a copy", () -> changed.restore(copy));
+        restored.add(broker);
         world.store().inSync().keySet().stream()
                 .filter(partition -> hasRecordsOf(partition, copy.path()))
                 .forEach(partition -> world.invariants().onRestored(broker, partition));
+    }
+
+    /**
+     * Whether a broker that was killed, and got an old copy of its files, leads as the last of an ISR. It cannot know
+     * what its log lacks.
+     */
+    boolean isAnyLedFromOldCopy() {
+        return world.store().inSync().keySet().stream()
+                .anyMatch(id -> restored.contains(world.store().leader(id))
+                        && world.lostWrites().isStranded(id)
+                        && world.store().isRestarted(id));
     }
 
     private static boolean hasRecordsOf(TopicPartition partition, String path) {

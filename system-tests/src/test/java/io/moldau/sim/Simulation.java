@@ -5,6 +5,7 @@ import io.moldau.broker.coordinator.txn.TransactionCoordinatorKind;
 import io.moldau.chaos.history.Checker;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.Variant.Activity;
+import io.moldau.sim.check.BrokenRuleError;
 import io.moldau.sim.check.CommittedTransactions;
 import io.moldau.sim.check.ReadRules;
 import io.moldau.sim.check.Retained;
@@ -18,10 +19,12 @@ import io.moldau.sim.client.SimTransactions;
 import io.moldau.sim.client.SimWeakReader;
 import io.moldau.sim.client.SimWriter;
 import io.moldau.sim.client.SimWriter.Acks;
+import io.moldau.sim.runtime.DefectException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -138,9 +141,19 @@ final class Simulation extends Run {
     protected void play() {
         begin();
         schedule.begin(world);
-        world.runFor(schedule.lengthMs() + 1);
-        endFaults();
-        stranded = !awaitRecovery();
+        try {
+            world.runFor(schedule.lengthMs() + 1);
+            endFaults();
+            stranded = !awaitRecovery();
+        } catch (BrokenRuleError | DefectException e) {
+            boolean lacksRecords =
+                    failure(e).brokenRule().map(BrokenRuleError::rule).equals(Optional.of(Rule.COMMITTED_STAYS));
+            if (!lacksRecords || !world.diskMistakes().isAnyLedFromOldCopy()) {
+                throw e;
+            }
+            stranded = true;
+            world.records().requireOnDisk();
+        }
         if (!stranded) {
             awaitOperator();
             checkClients();

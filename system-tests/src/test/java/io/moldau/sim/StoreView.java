@@ -125,6 +125,14 @@ final class StoreView {
                 .orElse(-1);
     }
 
+    /** Whether the partition's leader epoch has begun with an in-sync replica whose broker had been killed. */
+    boolean isRestarted(TopicPartition id) {
+        return tree.read(StorePaths.partitionState(id.topic(), id.partition()), null)
+                .map(node -> PartitionStateNode.decode(id, node))
+                .filter(state -> state.restartEpoch() == state.leaderEpoch())
+                .isPresent();
+    }
+
     List<Integer> replicas(TopicPartition id) {
         return assignment(id).map(Assignment::replicas).orElse(List.of());
     }
