@@ -54,7 +54,11 @@ class EnumerationTest {
 
     /** Samples beyond those of {@link #longerSequences} on which a safeguard or an exemption depends. */
     @ParameterizedTest
-    @ValueSource(longs = {439, 825, 932, 1147, 1417, 1478, 2343, 2440, 2503, 3324, 3570, 4312, 4653, 5298})
+    @ValueSource(
+            longs = {
+                439, 825, 932, 1147, 1378, 1417, 1478, 1760, 2343, 2440, 2458, 2503, 2632, 3324, 3570, 4312, 4385, 4653,
+                4868, 4991, 5298, 6642, 6964, 7440, 9625, 9655
+            })
     void hardSamples(long seed) {
         assertThatCode(sample(seed)::run).doesNotThrowAnyException();
     }

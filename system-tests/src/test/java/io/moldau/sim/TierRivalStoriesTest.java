@@ -145,6 +145,33 @@ class TierRivalStoriesTest {
         assertContinuesAt(end);
     }
 
+    @Test
+    void anEarlierDeletionSparesWhatAnOldDiskHasWrittenWithoutTheBucket() {
+        begin(1);
+        write(20);
+        SimNode broker = world.broker(1);
+        SimDisk.Copy disk = broker.disk().copy("");
+        long oldEnd = end();
+        write(50);
+        long deleted = SimAdmin.of(world, method -> {})
+                .logs()
+                .deleteRecords(ORDERS, -1)
+                .join();
+        world.runUntil(() -> manifest().startOffset() == deleted, LIMIT_MS, "the deletion");
+        broker.kill();
+        broker.disk().restore(disk);
+        world.bucket().inject(BucketFault.FAILING);
+        broker.start();
+        world.runUntil(() -> end() == oldEnd, LIMIT_MS, "a leader with the old log");
+        write(150);
+
+        world.bucket().heal();
+        world.runUntil(() -> manifest().endOffset() > deleted, LIMIT_MS, "an upload");
+
+        assertThat(world.replicas().startOffset(ORDERS)).isEqualTo(oldEnd);
+        assertThat(manifest().startOffset()).isEqualTo(oldEnd);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"on", "off", "unset"})
     void anEmptyLogWaitsForABucketThatLooksEmpty(String tiering) {

@@ -26,6 +26,7 @@ import io.moldau.broker.tier.recall.RecallTurns;
 import io.moldau.broker.tier.recall.Release;
 import io.moldau.broker.tier.recall.StartCheck;
 import io.moldau.broker.tier.restore.EpochRequests;
+import io.moldau.broker.tier.restore.LostStrays;
 import io.moldau.broker.tier.restore.Resumption;
 import io.moldau.broker.tier.restore.UseNote;
 import io.moldau.broker.tier.upload.UploadDuties;
@@ -164,6 +165,7 @@ final class TierGraph {
         duties.add(new StartCheck(replica, use));
         duties.addAll(uploads.of(replica));
         duties.add(new UseNote(replica, use));
+        duties.add(new LostStrays(replica, lostLogs));
         duties.add(new Recall(
                 replica, recallTurns, recallChecks, broker.ports().threads().jobThreads()));
         duties.add(new Release(replica, recallChecks));

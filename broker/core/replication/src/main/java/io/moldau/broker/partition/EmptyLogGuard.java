@@ -35,6 +35,7 @@ public final class EmptyLogGuard {
     private boolean leadsFromDisk;
     private boolean unchecked;
     private boolean adopted;
+    private long ownFrom = Long.MAX_VALUE;
 
     EmptyLogGuard(Log log) {
         this.log = log;
@@ -75,6 +76,9 @@ public final class EmptyLogGuard {
             return false;
         }
         unchecked = false;
+        if (!leads) {
+            ownFrom = Long.MAX_VALUE;
+        }
         adopted = false;
         leadsFromDisk = fromDisk;
         doubtful = assigned.unclean()
@@ -98,8 +102,12 @@ public final class EmptyLogGuard {
 
     /** Whether the awaited leadership waits for the bucket without a limit. Otherwise the look is a precaution. */
     public boolean insists() {
-        return log.config().settings().getBoolean(TopicTiering.LEADER_WAITS)
-                && (doubtful || isBlank() || !strandedTransactions().isEmpty());
+        return log.config().settings().getBoolean(TopicTiering.LEADER_WAITS) && mayBeShort();
+    }
+
+    /** Whether something shows that the log of the awaited leadership may lack records. */
+    public boolean mayBeShort() {
+        return doubtful || isBlank() || !strandedTransactions().isEmpty();
     }
 
     /** Notes that the bucket has records beyond the log's. */
@@ -119,6 +127,25 @@ public final class EmptyLogGuard {
 
     public void setUnchecked(boolean value) {
         unchecked = value;
+    }
+
+    /** Notes that the replica begins to lead without an answer of the bucket. */
+    public void leadUnchecked() {
+        unchecked = true;
+        ownFrom = Math.min(ownFrom, log.endOffset());
+    }
+
+    /**
+     * The offset from which this leader has written the log without the bucket, which cannot have these records even if
+     * it has their offsets and epoch; {@link Long#MAX_VALUE} if there is none.
+     */
+    public long ownFrom() {
+        return ownFrom;
+    }
+
+    /** Notes that the manifest agrees with the log, so that uploads may begin. */
+    public void onClaimed() {
+        ownFrom = Long.MAX_VALUE;
     }
 
     /** Whether an operator has chosen this leader's log, which therefore wins over the bucket. */

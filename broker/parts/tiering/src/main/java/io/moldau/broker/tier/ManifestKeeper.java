@@ -7,10 +7,13 @@ import io.moldau.broker.log.Assert;
 import io.moldau.broker.partition.Role;
 import io.moldau.broker.tier.bucket.BucketJson;
 import io.moldau.broker.tier.bucket.Manifest;
+import io.moldau.broker.tier.bucket.ManifestPage;
 import io.moldau.broker.tier.bucket.ObjectStore;
 import io.moldau.broker.tier.bucket.RemotePartition;
 import java.io.IOException;
+import java.util.LinkedHashSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,7 @@ public final class ManifestKeeper {
     private static final int NO_CLAIM = -1;
 
     private final TieredReplica replica;
+    private final Set<ManifestPage> missedStrays = new LinkedHashSet<>(0);
     private RemotePartition.@Nullable Stored stored;
 
     /** The leader epoch in which {@link #stored} was found to agree with the log. */
@@ -93,9 +97,23 @@ public final class ManifestKeeper {
                     if (!Objects.equals(found == null ? null : found.manifest(), known())) {
                         release();
                     }
+                    noteMissedStrays(found == null ? null : found.manifest());
                     stored = found;
                     return known();
                 }));
+    }
+
+    /** Only a later manifest may drop a stray. */
+    private void noteMissedStrays(@Nullable Manifest found) {
+        Manifest before = known();
+        if (before != null && leaderEpoch() >= 0 && (found == null || found.generation() < before.generation())) {
+            before.setAside().forEach(aside -> missedStrays.add(aside.page()));
+        }
+    }
+
+    /** The pages of the strays that this leader knew when the manifest turned out lost or old. The caller removes them. */
+    public Set<ManifestPage> missedStrays() {
+        return missedStrays;
     }
 
     /** Why a copy of this cluster may have written the known manifest; null if none can have. */

@@ -190,8 +190,10 @@ public final class Release implements Duty {
         if (tiering().deleteOnDisable()) {
             return askReplicas(common);
         } else if (!isOnDisk(manifest)) {
-            return completedFuture(
-                    Optional.of("the leader lacks the bucket's " + new OffsetRange(common, manifest.endOffset())));
+            // No wait ends this, so it fails, which raises an alarm.
+            return CompletableFuture.failedFuture(new IOException("the leader lacks the bucket's "
+                    + new OffsetRange(common, manifest.endOffset()) + ". With " + TopicTiering.ENABLE
+                    + "=true they become a stray"));
         }
         return proof.objection(manifest, this::goesOn)
                 .thenCompose(found -> found.isPresent() ? completedFuture(found) : askReplicas(common));

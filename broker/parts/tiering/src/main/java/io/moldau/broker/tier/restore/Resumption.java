@@ -113,7 +113,9 @@ public final class Resumption implements Duty {
         } else if (continuity.insists()) {
             setAlarm(true);
         } else {
-            continuity.setUnchecked(!continuity.isAdopted());
+            if (!continuity.isAdopted()) {
+                continuity.leadUnchecked();
+            }
             takeLeadership();
         }
     }
@@ -212,7 +214,7 @@ public final class Resumption implements Duty {
             continuity.setAdopted(adopted);
             return whileAwaited(
                     awaited,
-                    continuity.insists()
+                    continuity.mayBeShort()
                             ? Salvage.read(replica)
                             : replica.manifests().read(),
                     manifest -> manifest == null ? withoutManifest(awaited) : compare(awaited, manifest));

@@ -86,6 +86,7 @@ final class Claim implements Duty {
                     manifests.claim(epoch);
                     ledUnchecked = false;
                     hasAgreed = true;
+                    replica.partition().continuity().onClaimed();
                     log.tier().setUploadedEnd(end);
                 }
             });
@@ -100,10 +101,10 @@ final class Claim implements Duty {
         }
     }
 
-    /** An empty log has had its look at the objects before it began to lead, if it needed one. */
+    /** An empty log that has waited for the bucket has had its look at the objects, if it needed one. */
     private CompletableFuture<@Nullable Manifest> read() {
         ledUnchecked |= replica.partition().continuity().isUnchecked();
-        return log.endOffset() == 0 ? manifests.read() : Salvage.read(replica);
+        return (log.endOffset() == 0 && !ledUnchecked) || !isKnownInBucket() ? manifests.read() : Salvage.read(replica);
     }
 
     private boolean stillLeads(int epoch) {
@@ -114,8 +115,12 @@ final class Claim implements Duty {
         return manifests.leaderEpoch() >= 0
                 && log.config().isUnconfirmed()
                 && log.head().isSettled()
-                && log.dir().isOnline()
-                && replica.partition().continuity().isKnownInBucket();
+                && log.dir().isOnline();
+    }
+
+    /** False if only a listing has shown the partition's objects, as after a recovery without the bucket. */
+    private boolean isKnownInBucket() {
+        return replica.partition().continuity().isKnownInBucket();
     }
 
     /**
@@ -133,6 +138,8 @@ final class Claim implements Duty {
             boolean isAdopted = replica.partition().continuity().isAdopted();
             boolean agrees = found == null
                     || manifests.obstacle() != null
+                    || (!isKnownInBucket()
+                            && (found.segmentCount() == 0 || found.startOffset() != log.logStartOffset()))
                     || (!isAdopted
                             && !mayHaveAdoptedStart(found)
                             && !hasLostHead(found)
@@ -150,9 +157,15 @@ final class Claim implements Duty {
         });
     }
 
+    /** The offset up to which the manifest can have, or have had, the log's records. */
+    private long sharedEnd(Manifest found) {
+        return Math.min(
+                Lineage.commonEnd(log, found), replica.partition().continuity().ownFrom());
+    }
+
     /** Also raises the log's start to what a former leader has deleted. */
     private long commonEnd(Manifest found) {
-        long common = Lineage.commonEnd(log, found);
+        long common = sharedEnd(found);
         EmptyLogGuard continuity = replica.partition().continuity();
         // A follower has got every order from its leader, so an earlier start is that of an adopted log.
         boolean copiesAdopted = log.config().isUnconfirmed()
@@ -168,9 +181,10 @@ final class Claim implements Duty {
         return common;
     }
 
-    /** An empty log has no lineage that could win, and a leader that has not waited for the bucket steps back. */
+    /** An empty log wins only by an operator's choice, and a leader that has not waited for the bucket steps back. */
     private boolean awaitsRestore(@Nullable Manifest manifest) {
         return manifest != null
+                && !replica.partition().continuity().isAdopted()
                 && ((log.logStartOffset() == log.endOffset() && manifest.endOffset() > log.endOffset())
                         || (replica.partition().continuity().isUnchecked() && Lineage.isOutrun(log, manifest)));
     }
@@ -217,24 +231,21 @@ final class Claim implements Duty {
         return !replica.partition().continuity().isAdopted()
                 && mayShareEpochs(found)
                 && Math.max(log.logStartOffset(), log.head().firstStoredOffset()) < found.startOffset()
-                && Lineage.commonEnd(log, found) > found.startOffset();
+                && sharedEnd(found) > found.startOffset();
     }
 
     /** The manifest's start is an order for the disk's records only if an equal segment vouches for them. */
     private CompletableFuture<Long> compareBeforeDeleting(Manifest found) {
         int epoch = manifests.leaderEpoch();
-        return new ContentCheck(replica)
-                .sameEnd(found, Lineage.commonEnd(log, found))
-                .thenCompose(same -> {
-                    if (manifests.leaderEpoch() != epoch) {
-                        return failedFuture(new IOException("the leader has changed"));
-                    } else if (same > found.startOffset()) {
-                        return completedFuture(Math.min(same, commonEnd(found)));
-                    }
-                    log.advanceLogStartOffset(
-                            Math.min(found.startOffset(), log.head().firstStoredOffset()));
-                    return completedFuture(log.logStartOffset());
-                });
+        return new ContentCheck(replica).sameEnd(found, sharedEnd(found)).thenCompose(same -> {
+            if (manifests.leaderEpoch() != epoch) {
+                return failedFuture(new IOException("the leader has changed"));
+            } else if (same > found.startOffset()) {
+                return completedFuture(Math.min(same, commonEnd(found)));
+            }
+            log.advanceLogStartOffset(Math.min(found.startOffset(), log.head().firstStoredOffset()));
+            return completedFuture(log.logStartOffset());
+        });
     }
 
     private CompletableFuture<Manifest> agree(Manifest found) {

@@ -304,13 +304,18 @@ public final class Salvage {
                 histories.stream().mapToLong(SegmentChain::baseOffset).min().orElse(ordered);
         // A start without an order may hide a loss.
         boolean isChosen = releases || replica.partition().continuity().isAdopted();
+        // An empty log that leads already cannot wait for a gap to close: all segments are set aside.
+        boolean continuesNewest = log.endOffset() == 0 && !histories.isEmpty();
+        boolean beginsAnew = continuesNewest
+                && replica.manifests().leaderEpoch() >= 0
+                && histories.get(0).baseOffset() > Math.max(ordered, lowest);
         long start = Math.max(
                 ordered,
-                log.endOffset() == 0 && !histories.isEmpty()
+                continuesNewest && !beginsAnew
                         ? histories.get(0).baseOffset()
                         : Math.min(lowest, isChosen ? log.logStartOffset() : ordered));
         SegmentChain main = histories.stream()
-                .filter(each -> each.baseOffset() <= start)
+                .filter(each -> !beginsAnew && each.baseOffset() <= start)
                 .findFirst()
                 .orElse(null);
         long end = main == null ? start : main.endOffset();
