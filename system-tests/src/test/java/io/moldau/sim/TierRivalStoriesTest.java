@@ -234,6 +234,27 @@ class TierRivalStoriesTest {
     }
 
     @Test
+    void anEmptyLeaderThatHasSteppedBackUploadsAgain() {
+        begin(1);
+        world.operator().configure("orders", "moldau.remote.leader.wait.enable", "false");
+        write(50);
+        SimNode broker = world.broker(1);
+        broker.kill();
+        broker.loseDisk(0);
+        world.bucket().inject(BucketFault.FAILING);
+        broker.start();
+        world.runUntil(() -> end() == 0, LIMIT_MS, "an empty leader");
+        long end = manifest().endOffset();
+
+        world.bucket().heal();
+        world.runUntil(() -> end() == end, LIMIT_MS, "a leader at the bucket's end");
+        write(50);
+
+        world.runUntil(() -> manifest().endOffset() > end, LIMIT_MS, "an upload");
+        assertThat(manifest().setAside()).isEmpty();
+    }
+
+    @Test
     void theNoteOfTheBucketGoesWithTheTopic() {
         begin(1);
         write(50);

@@ -148,6 +148,11 @@ public final class EmptyLogGuard {
         ownFrom = Long.MAX_VALUE;
     }
 
+    /** Notes that a log without batches continues at the bucket's end: all records below it are the bucket's. */
+    public void onSkip() {
+        ownFrom = Long.MAX_VALUE;
+    }
+
     /** Whether an operator has chosen this leader's log, which therefore wins over the bucket. */
     public boolean isAdopted() {
         return adopted;

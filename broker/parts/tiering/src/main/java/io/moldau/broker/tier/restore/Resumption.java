@@ -324,6 +324,7 @@ public final class Resumption implements Duty {
                 "{} has lost its records, and continues at offset {}, where the bucket ends",
                 log.partition(),
                 manifest.endOffset());
+        continuity.onSkip();
         if (Math.max(manifest.startOffset(), log.orderedStartOffset()) >= manifest.endOffset()) {
             log.truncateFullyAndStartAt(manifest.endOffset(), nowMs());
             return onceTruncated();
