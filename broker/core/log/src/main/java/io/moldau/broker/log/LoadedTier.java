@@ -113,11 +113,11 @@ final class LoadedTier {
         }
         var bases = new TreeSet<Long>();
         names.forEach(name -> SegmentFiles.offsetOf(name, SegmentFiles.LOG).ifPresent(bases::add));
-        if (lastRun != LastShutdown.CRASHED && isUntouched(bases, names, file.localOffset())) {
+        Long first = bases.floor(file.localOffset());
+        if (first == null || (lastRun != LastShutdown.CRASHED && isUntouched(bases, names, first))) {
             return;
         }
-        Long first = bases.floor(file.localOffset());
-        for (long base : bases.headSet(first == null ? 0 : first)) {
+        for (long base : bases.headSet(first)) {
             for (String suffix : SegmentFiles.SEGMENT_SUFFIXES) {
                 context.disk().delete(SegmentFiles.path(context.directory(), base, suffix));
                 names.remove(SegmentFiles.name(base, suffix));
@@ -127,8 +127,8 @@ final class LoadedTier {
 
     /** Whether the segments below an offset reach it without a gap. A deletion begins with their producer snapshots. */
     private boolean isUntouched(NavigableSet<Long> bases, Set<String> names, long end) throws IOException {
-        long next = bases.isEmpty() ? 0 : bases.first();
-        if (!bases.contains(end) || (next > 0 && !names.contains(SegmentFiles.name(next, SegmentFiles.SNAPSHOT)))) {
+        long next = bases.first();
+        if (next > 0 && !names.contains(SegmentFiles.name(next, SegmentFiles.SNAPSHOT))) {
             return false;
         }
         for (long base : bases.headSet(end)) {
