@@ -14,6 +14,7 @@ import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Loop;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -53,6 +54,9 @@ public final class LostLogs {
 
     /** Listed before their partitions have a leader: one from the ISR shows that nothing is lost. */
     private final Set<TopicPartition> presumed = new HashSet<>();
+
+    /** The missing logs that a partition's recovery waits for, with the leader epoch of that time. */
+    private final Map<TopicPartition, Integer> awaited = new HashMap<>();
 
     private final Map<LogDir, Listing> lost = new LinkedHashMap<>();
     private boolean mayLackLogs;
@@ -106,11 +110,23 @@ public final class LostLogs {
         }
     }
 
+    /** The store has refused to put an empty log in the place of a missing one. */
+    void onRefused(AssignedReplica assigned) {
+        if (mayLackLogs && assigned.state().isr().isEmpty()) {
+            awaited.put(assigned.partition(), assigned.state().leaderEpoch());
+        }
+    }
+
     /** Runs {@code create} once a loss is on the disk: after a restart, the empty log would look like an unused one. */
     void beforeCreation(AssignedReplica assigned, boolean leads, LogDir dir, Runnable create) {
         Listing listing = lost.get(dir);
         ReplicaStatus status = assigned.replica();
-        if (mayLackLogs && status != ReplicaStatus.NEW) {
+        Integer awaitedIn = awaited.remove(assigned.partition());
+        if (listing != null && awaitedIn != null && assigned.state().uncleanEpoch() > awaitedIn) {
+            // The longest of the other logs leads, and the lost one may have been longer.
+            listing.add(assigned.partition(), create);
+            return;
+        } else if (mayLackLogs && status != ReplicaStatus.NEW) {
             replaced.add(assigned.partition());
             if (listing != null && (leads || status == ReplicaStatus.ALONE)) {
                 listing.add(assigned.partition(), create);
@@ -166,6 +182,7 @@ public final class LostLogs {
     /** The replica is removed. The alarm stays: a partition that has moved still lacks the records. */
     void onRemoved(TopicPartition partition) {
         replaced.remove(partition);
+        awaited.remove(partition);
     }
 
     /** The topic is deleted, or the replica gets another log. */

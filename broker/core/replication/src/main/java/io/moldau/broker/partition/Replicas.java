@@ -261,7 +261,11 @@ public final class Replicas {
                 assigned,
                 (replica, result) -> {
                     Log log = store.find(replica.partition());
-                    if (log == null) {
+                    // A restored topic may find a log, which must not serve under the defaults until its settings
+                    // arrive.
+                    if (log == null
+                            || (replica.replica() == ReplicaStatus.NEW
+                                    && replica.state().adding().isEmpty())) {
                         create(replica, result);
                     } else {
                         existing.computeIfAbsent(partitions.shardOf(log.partition()), first -> new ArrayList<>())
@@ -285,6 +289,9 @@ public final class Replicas {
                 config -> store.create(
                         partition, assigned.topicId(), config, assigned.replica(), noteLoss, (log, error) -> {
                             withoutLog.set(partition, error instanceof ApiException);
+                            if (error instanceof ApiException) {
+                                lostLogs.onRefused(assigned);
+                            }
                             if (log != null) {
                                 applyMissedConfig(log, config);
                                 apply(partitions.shardOf(partition), List.of(new RoleChange(log, assigned, done)));
