@@ -106,7 +106,9 @@ public final class ManifestKeeper {
     /** Only a later manifest may drop a stray. */
     private void noteMissedStrays(@Nullable Manifest found) {
         Manifest before = known();
-        if (before != null && leaderEpoch() >= 0 && (found == null || found.generation() < before.generation())) {
+        if (before != null
+                && before.leaderEpoch() == leaderEpoch()
+                && (found == null || found.generation() < before.generation())) {
             before.setAside().forEach(aside -> missedStrays.add(aside.page()));
         }
     }

@@ -214,11 +214,20 @@ public final class Resumption implements Duty {
             continuity.setAdopted(adopted);
             return whileAwaited(
                     awaited,
-                    continuity.mayBeShort()
-                            ? Salvage.read(replica)
-                            : replica.manifests().read(),
+                    readManifest(),
                     manifest -> manifest == null ? withoutManifest(awaited) : compare(awaited, manifest));
         });
+    }
+
+    /** A listing can take longer than a brief wait, so a replica that does not insist lists only without a manifest. */
+    private CompletableFuture<@Nullable Manifest> readManifest() {
+        return continuity.insists()
+                ? Salvage.read(replica)
+                : replica.manifests()
+                        .read()
+                        .thenCompose(found -> found == null && continuity.mayBeShort()
+                                ? Salvage.read(replica)
+                                : CompletableFuture.completedFuture(found));
     }
 
     /** An adoption leaves an alias in the directory, and the topic unconfirmed. */

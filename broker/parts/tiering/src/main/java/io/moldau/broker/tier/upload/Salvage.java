@@ -23,6 +23,7 @@ import io.moldau.broker.tier.bucket.ObjectStore;
 import io.moldau.broker.tier.bucket.RemotePartition;
 import io.moldau.broker.tier.bucket.RemoteSegment;
 import io.moldau.broker.tier.bucket.TopicFile;
+import io.moldau.config.TopicTiering;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -259,7 +260,7 @@ public final class Salvage {
     private int era() {
         return basis.generation() == 0
                         && replica.ports().writer().disksWin()
-                        && !replica.partition().continuity().insists()
+                        && !replica.partition().continuity().mayBeShort()
                 ? SoleWriter.FIRST_ERA
                 : basis.era();
     }
@@ -292,7 +293,8 @@ public final class Salvage {
                 .orElse(start - 1);
         return new LostRecordsException("the manifest is not rebuilt for an empty log while " + objects.directory()
                 + " lacks " + new OffsetRange(from, start)
-                + ". Put their objects back, let a replica with records lead, or move the earlier objects away");
+                + ". Put their objects back, let a replica with records lead, or begin anew with "
+                + TopicTiering.LEADER_WAITS + "=false");
     }
 
     private CompletableFuture<Boolean> rebuild(Set<SegmentChain> foreign, String version) {
