@@ -27,6 +27,9 @@ final class SequenceRules {
     /** A broker looks for strays every five seconds, and reports a log in place at the second look. */
     private static final int ALARM_LIMIT_MS = 11_000;
 
+    /** A new leader waits so long for the bucket before it raises an alarm. */
+    private static final int BUCKET_WAIT_MS = 5_000;
+
     private static final int READ_LIMIT_MS = 1_500;
     private static final int FETCH_WAIT_MS = 50;
     private static final int ANSWER_MS = 100;
@@ -94,17 +97,19 @@ final class SequenceRules {
                 .filter(record -> blocked.stream().noneMatch(offset -> offset < record.offset()))
                 .toList();
         requireListed(setAside);
-        if ((asksHealth || (setAside.isEmpty() && !isAlarmed())) && !isRestoreRefused(taken)) {
+        if ((asksHealth || (setAside.isEmpty() && !isAlarmed())) && !isTopicUntraceable()) {
             List<Owed> missed = hidden.stream()
                     .filter(record -> !isOnRefusedDisk(record))
                     .filter(record -> !operations.isWrittenOff(record) || isInHole(record) || isLossNoted())
                     .toList();
             if (missed.isEmpty() || !saysHealthy()) {
                 return;
-            } else if (!isOffline || cluster.leader().isEmpty()) {
+            } else if (!isOffline
+                    || !cluster.holdsWithin(
+                            BUCKET_WAIT_MS, () -> cluster.leader().isPresent())) {
                 throw Rule.LOSS_IS_REPORTED.broken(ID, describe(missed));
             }
-            // A slow leader has become ready between the consumer's attempt and the report.
+            // A slow leader has become ready since the consumer's attempt.
             cluster.awaitRest();
             operations.afterStep();
             requireAll(taken, asksHealth);
@@ -116,10 +121,10 @@ final class SequenceRules {
         return operations.isNewCluster() && !record.isDestroyed() && operations.isOutOfReach(record);
     }
 
-    /** A new cluster knows of no topic, and the command has named the file that the bucket lacks. */
-    private boolean isRestoreRefused(Set<OperatorStep> taken) {
-        return taken.contains(OperatorStep.RESTORE_TOPIC)
-                && cluster.replicas().isEmpty()
+    /** The store lacks the topic, and the bucket lacks the file that says whose its objects are. */
+    private boolean isTopicUntraceable() {
+        return cluster.replicas().isEmpty()
+                && operations.isTiered()
                 && !isLossNoted()
                 && world.bucket().keys(Bucket.TOPICS).stream().noneMatch(key -> key.endsWith(TopicFile.NAME));
     }
