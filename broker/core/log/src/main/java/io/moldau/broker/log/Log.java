@@ -14,6 +14,7 @@ import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentRange;
 import io.moldau.config.RecordFormats;
 import io.moldau.config.TopicConfig;
+import io.moldau.config.TopicTiering;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.record.RecordBatch;
@@ -488,9 +489,15 @@ public final class Log {
     /** Runs one round of retention; returns how many segments it deleted. Their files go after the topic's delay. */
     public int deleteOldSegments(long nowMs) {
         context.loop().assertOnLoop();
-        return context.isClosed() || !dir().isOnline() || !mayRemoveRecords()
-                ? 0
-                : state.deleteOldSegments(config, nowMs);
+        if (context.isClosed() || !dir().isOnline() || !mayRemoveRecords()) {
+            return 0;
+        }
+        int deleted = state.deleteOldSegments(config, nowMs);
+        if (durability.durableStart() < state.ordered()
+                && TopicTiering.of(config).enabled()) {
+            durability.afterNextStart(() -> deleteOldSegments(nowMs));
+        }
+        return deleted;
     }
 
     /** Expires idle producers. */

@@ -53,6 +53,8 @@ final class LogDurability {
     /** Runs when {@link #durableStart} has risen. */
     private Runnable onStartDurable = () -> {};
 
+    private @Nullable Runnable afterNextStart;
+
     /** Runs after each flush, successful or not. */
     private Runnable onFlushed = () -> {};
 
@@ -114,6 +116,11 @@ final class LogDurability {
         onStartDurable = listener;
     }
 
+    /** Runs an action once, when {@link #durableStart} rises next. It replaces an earlier one. */
+    void afterNextStart(Runnable action) {
+        afterNextStart = action;
+    }
+
     /** Starts to write a higher log start offset. The logs of a directory share such writes. */
     void startRaised(long offset) {
         setStart(offset);
@@ -164,6 +171,10 @@ final class LogDurability {
                         if (truncations == truncationsBefore) {
                             durableStart = target;
                             onStartDurable.run();
+                            if (afterNextStart != null) {
+                                context.loop().execute(afterNextStart);
+                                afterNextStart = null;
+                            }
                         }
                         writeStart();
                     }

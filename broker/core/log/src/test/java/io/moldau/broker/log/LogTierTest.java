@@ -117,7 +117,6 @@ class LogTierTest {
         assertThat(disk.exists(first)).isTrue();
 
         fixture.scheduler.runReady();
-        fixture.run(() -> log.deleteOldSegments(fixture.nowMs()));
         assertThat(disk.exists(first)).isFalse();
     }
 
