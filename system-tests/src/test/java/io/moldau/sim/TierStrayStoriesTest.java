@@ -89,6 +89,19 @@ class TierStrayStoriesTest {
         return before;
     }
 
+    @Test
+    void aLostStrayIsReportedAlthoughTheBucketLacksTheLogsRecordsToo() throws IOException {
+        diverge();
+        SimNode broker = world.broker(1);
+        assertThat(broker.alarms().isRaised("log-begun-anew")).isFalse();
+
+        world.bucket().keys(remote().directory()).forEach(world.bucket()::remove);
+        write();
+
+        assertThat(broker.alarms().isRaised("bucket-lacks-records")).isTrue();
+        assertThat(broker.alarms().isRaised("log-begun-anew")).isTrue();
+    }
+
     private StoredLog inBucket() {
         List<StoredLog> found =
                 commands.strays().stream().filter(StoredLog::isInBucket).toList();

@@ -124,6 +124,9 @@ public final class LostLogs {
         Integer awaitedIn = awaited.remove(assigned.partition());
         if (listing != null && awaitedIn != null && assigned.state().uncleanEpoch() > awaitedIn) {
             // The longest of the other logs leads, and the lost one may have been longer.
+            LOG.warn(
+                    "{} goes on without the lost log of this broker, which may have had more records",
+                    assigned.partition());
             listing.add(assigned.partition(), create);
             return;
         } else if (mayLackLogs && status != ReplicaStatus.NEW) {
@@ -218,8 +221,8 @@ public final class LostLogs {
                 ALARM,
                 Alarm.Level.WARNING,
                 named + (count == 1 ? "" : " and " + (count - 1) + " more")
-                        + ": begun anew with an empty or shortened log, so records that only this broker had are missing",
-                "If a volume is not mounted, stop the broker, move the new files away, mount it and start the broker."
+                        + ": begun anew with an empty or shortened log, or the bucket has lost its stray, so records may be missing",
+                "server.log has the cause. If a volume is not mounted, stop the broker, move the new files away, mount it and start the broker."
                         + " To accept the loss, delete " + String.join(" and ", files)
                         + ", the list of these partitions.");
     }

@@ -30,21 +30,20 @@ public final class LostStrays implements Duty {
         return "looking for lost strays";
     }
 
-    /** Waits for the claim, which rebuilds the manifest from the objects that are left. */
     @Override
     public @Nullable CompletableFuture<?> step() {
         Set<ManifestPage> missed = replica.manifests().missedStrays();
         if (replica.manifests().leaderEpoch() < 0) {
             missed.clear(); // another leader may discard them
         }
-        Manifest claimed = missed.isEmpty() ? null : replica.manifests().claimed();
-        if (claimed == null || claimed.generation() == 0) {
+        Manifest known = replica.manifests().known();
+        if (missed.isEmpty() || known == null || !isRebuilt()) {
             return null;
         }
         Log log = replica.log();
         for (ManifestPage page : missed) {
             OffsetRange offsets = offsetsOf(page);
-            if (claimed.setAside().stream()
+            if (known.setAside().stream()
                     .noneMatch(aside -> offsetsOf(aside.page()).contains(offsets))) {
                 LOG.error("{}: the bucket has lost the stray with {}", log.partition(), offsets);
                 lostLogs.onShortLeader(log.partition(), log.dir());
@@ -52,6 +51,12 @@ public final class LostStrays implements Duty {
         }
         missed.clear();
         return null;
+    }
+
+    /** A claim rebuilds the manifest from the objects that are left, also if it then fails for lost records. */
+    private boolean isRebuilt() {
+        return replica.manifests().claimed() != null
+                || replica.failures().stream().anyMatch(TieredReplica.Failure::isLoss);
     }
 
     private static OffsetRange offsetsOf(ManifestPage page) {

@@ -356,7 +356,7 @@ public final class Salvage {
                     LOG.warn(
                             "{} was lost or old, and is rebuilt from the objects with {}",
                             objects.key(RemotePartition.MANIFEST),
-                            new OffsetRange(start, end));
+                            start < end ? new OffsetRange(start, end) : "no records");
                     return completedFuture(true);
                 });
     }
