@@ -7,9 +7,11 @@ import io.moldau.broker.log.Log;
 import io.moldau.broker.partition.Partition;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.client.SimWriter;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -77,6 +79,27 @@ class TailStartStoriesTest {
                     .as("epoch of " + offset)
                     .isEqualTo(leader.epochs().epochFor(offset));
         }
+    }
+
+    @Test
+    void aFollowerThatHasLostASegmentBetweenTwoOthersBeginsWhereTheBucketEnds() {
+        world = new World(1);
+        world.invariants().suspend();
+        world.addTieredBrokers(3, Map.of("log.segment.bytes", "1024"));
+        world.createTieredTopic(TOPIC, 1, Map.of("local.retention.bytes", "5000"));
+        writer = world.writer(TOPIC, 1, SimWriter.Acks.ALL);
+        untilRemote(40);
+        SimNode node = world.broker(leader().id() % 3 + 1);
+        node.hold();
+        List<Long> bases = Operations.segments(node);
+        node.disk().remove("orders-0/%020d.log".formatted(bases.get(bases.size() - 2)));
+        long end = writer.acknowledgedEnd(0);
+        until(() -> log(leader()).localStartOffset() > end + 100);
+        writer.finish();
+
+        node.start();
+
+        until(() -> world.store().inSync(PARTITION).contains(node.id()));
     }
 
     @ParameterizedTest

@@ -134,6 +134,14 @@ final class Uploads implements Duty {
         if (offset <= segment.baseOffset()) {
             return 0;
         }
+        if (offset > log.localStartOffset() && log.integrity().quarantine().isDamaged(OffsetRange.of(offset))) {
+            // The offsets of a missing segment count to the one before it, whose batches are intact.
+            try (LogSlice before = log.read(offset - 1, 1, offset, true)) {
+                if (!before.isEmpty()) {
+                    return before.position() + before.sizeInBytes();
+                }
+            }
+        }
         try (LogSlice slice = log.read(offset, 1, segment.endOffset(), true)) {
             return slice.isEmpty() ? segment.logBytes() : slice.position();
         }
