@@ -57,7 +57,7 @@ class EnumerationTest {
     @ValueSource(
             longs = {
                 260, 397, 439, 825, 932, 1147, 1378, 1417, 1478, 1760, 1881, 2343, 2440, 2458, 2503, 2632, 3324, 3475,
-                3570, 3835, 4312, 4385, 4653, 4868, 4991, 5298, 6642, 6964, 7440, 9625, 9655
+                3570, 3835, 4312, 4385, 4653, 4868, 4991, 5298, 6642, 6964, 7440, 8215, 9625, 9655
             })
     void hardSamples(long seed) {
         assertThatCode(sample(seed)::run).doesNotThrowAnyException();

@@ -291,9 +291,11 @@ final class Claim implements Duty {
         return start < Math.min(found.assumedStart(), log.endOffset());
     }
 
-    /** The later start of an adopted log is no order for the logs that it has replaced. */
+    /** The later start of an adopted log, or of a cluster that may be a copy, is no order for the logs that it has replaced. */
     private Manifest withAdoptedStart(Manifest found, Manifest next) {
-        return (log.config().isUnconfirmed() || replica.partition().continuity().isAdopted())
+        return (log.config().isUnconfirmed()
+                                || replica.partition().continuity().isAdopted()
+                                || !replica.ports().writer().isOriginal())
                         && next.startOffset() > found.startOffset()
                 ? next.withAssumedStart(next.startOffset())
                 : next;
