@@ -269,7 +269,10 @@ final class TierRules {
         for (LocalLog log : leader < 0 ? List.<LocalLog>of() : logsOf(partition, leader)) {
             Long sealed = log.bases().floor(stable);
             if (sealed != null && sealed > uploaded) {
-                return Rule.SEALED_IS_UPLOADED.broken(log, "sealed up to " + sealed + ", uploaded up to " + uploaded);
+                return Rule.SEALED_IS_UPLOADED.broken(
+                        log,
+                        "sealed up to " + sealed + ", uploaded up to " + uploaded + ", with "
+                                + world.store().settings(partition.id.topic()));
             }
         }
         return null;

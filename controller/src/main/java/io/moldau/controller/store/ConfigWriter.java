@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Changes the settings of one entity and notifies every broker, in one transaction. Any broker may do so. */
@@ -31,16 +32,21 @@ public final class ConfigWriter {
             ConfigEntity entity,
             UnaryOperator<Map<String, String>> change,
             Consumer<Outcome<Map<String, String>>> done) {
-        change(entity, Map.of(), change, done);
+        change(entity, Map::of, change, done);
     }
 
-    /** Replaces an entity's settings; {@code ifMissing} stands for the stored ones if it has no node. */
+    /**
+     * Replaces an entity's settings.
+     *
+     * @param ifMissing stands for the stored ones if there is no node. It is asked after the read, since earlier answers
+     *     may still show that the entity was deleted
+     */
     public void change(
             ConfigEntity entity,
-            Map<String, String> ifMissing,
+            Supplier<Map<String, String>> ifMissing,
             UnaryOperator<Map<String, String>> change,
             Consumer<Outcome<Map<String, String>>> done) {
-        attempt(entity, node -> change.apply(node.orElse(ifMissing)), done, MAX_ATTEMPTS);
+        attempt(entity, node -> change.apply(node.orElseGet(ifMissing)), done, MAX_ATTEMPTS);
     }
 
     private void attempt(

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -284,5 +285,17 @@ class ConfigFeedTest extends StoreFixture {
         }
         scheduler.runReady();
         assertThat(seen).containsExactly(ConfigEntity.topic("old"), ConfigEntity.topic("new"));
+    }
+
+    @Test
+    void aChangeStartsFromWhatIsKnownWhenItFindsTheNodeMissing() {
+        AtomicReference<Map<String, String>> known = new AtomicReference<>(Map.of("of", "a deleted topic"));
+
+        Outcome<Map<String, String>> changed = ask(done -> {
+            new ConfigWriter(other).change(ConfigEntity.topic("t"), known::get, before -> before, done);
+            known.set(Map.of());
+        });
+
+        assertThat(changed.value()).isEmpty();
     }
 }

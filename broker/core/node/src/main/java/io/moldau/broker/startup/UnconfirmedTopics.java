@@ -136,7 +136,7 @@ public final class UnconfirmedTopics {
 
     private void write(ConfigEntity topic, Consumer<Boolean> done) {
         Map<String, String> known = marked(configs.of(topic));
-        new ConfigWriter(store).change(topic, known, UnconfirmedTopics::marked, written -> {
+        new ConfigWriter(store).change(topic, () -> known, UnconfirmedTopics::marked, written -> {
             if (written.error().filter(StoreError::isConnection).isPresent()) {
                 loop.schedule(RETRY_MS, () -> write(topic, done));
                 return;

@@ -346,7 +346,7 @@ public final class ConfigChanges {
         AtomicReference<Optional<ApiException>> refusal = new AtomicReference<>(Optional.empty());
         writer.change(
                 entity,
-                ifMissing(entity),
+                () -> ifMissing(entity),
                 stored -> {
                     try {
                         return edit.apply(stored);
