@@ -74,8 +74,9 @@ class ArchiveIT {
             assertThat(output(user("bin/moldau", "consume", "t", "--from", "beginning", "--exit", "-b", address)))
                     .startsWith("hello\n");
             assertThat(output(user("bin/moldau", "cluster", "status", "-b", address)))
-                    .endsWith("Moldau " + VERSION
-                            + " runs on 0\nFeature group.version has level 1\nFeature share.version has level 1\n");
+                    .endsWith(
+                            "Moldau " + VERSION
+                                    + " runs on 0\nFeature group.version has level 1\nFeature partition.version has level 1\nFeature share.version has level 1\n");
             assertThat(output(user("bin/kafka-server-stop.sh", "--version"))).startsWith(VERSION);
             assertThat(output(user("bin/moldau", "broker", "stop"))).isEqualTo("Stopped broker 0.\n");
         } finally {

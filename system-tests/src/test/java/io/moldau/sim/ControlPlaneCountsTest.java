@@ -2,9 +2,9 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.control.DerivedRequests;
 import io.moldau.broker.metadata.HeldTopics;
 import io.moldau.broker.metadata.MetadataCache;
-import io.moldau.broker.metadata.PartitionMetadata;
 import io.moldau.config.Endpoint;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.controller.active.Controller;
@@ -54,7 +54,7 @@ class ControlPlaneCountsTest {
     private static final int TOPICS = 20;
     private static final String LISTENER = "PLAINTEXT";
 
-    /** @param bytes of the requests to broker 2 */
+    /** @param bytes of the requests to broker 2; with facts, of the one from which broker 3 derives them */
     private record Counts(int partitions, int reads, int writtenStates, long bytes) {}
 
     @Test
@@ -72,6 +72,16 @@ class ControlPlaneCountsTest {
         assertThat(large.bytes()).isPositive().isLessThanOrEqualTo(small.bytes());
     }
 
+    @Test
+    void oneFactStandsForAllChangesAtAnySize() {
+        Counts small = new Cluster(10).withFacts().killController();
+        Counts large = new Cluster(100).withFacts().killController();
+        System.out.println("ControlPlaneCountsTest: with facts, 10 brokers " + small + ", 100 brokers " + large);
+
+        assertThat(large.writtenStates()).isZero();
+        assertThat(large.bytes()).isPositive().isEqualTo(small.bytes());
+    }
+
     private static final class Cluster implements BrokerChannel {
         private final Timeline timeline = new Timeline();
         private final SimZooKeeper zooKeeper = new SimZooKeeper(timeline);
@@ -79,8 +89,10 @@ class ControlPlaneCountsTest {
         private final MetadataCache metadata = new MetadataCache(loop);
         private final SimStore ofFirst = zooKeeper.connect(loop);
         private List<Long> digest = List.of();
+        private int factPartitions;
         private int reads;
         private long bytes;
+        private long factBytes;
 
         Cluster(int brokers) {
             SimStore ofOthers = zooKeeper.connect(loop);
@@ -118,7 +130,8 @@ class ControlPlaneCountsTest {
                     new Alarms(),
                     topic -> false,
                     false,
-                    new HeldTopics(metadata)));
+                    new HeldTopics(metadata),
+                    () -> factPartitions));
             run(() -> store.start(controller::onSession));
             run(() -> StoreLayout.create(store, Outcome::value));
             return controller;
@@ -144,6 +157,11 @@ class ControlPlaneCountsTest {
             timeline.runReady();
         }
 
+        Cluster withFacts() {
+            factPartitions = 1;
+            return this;
+        }
+
         Counts killController() {
             digest = new HeldTopics(metadata).digest().sums();
             bytes = 0;
@@ -154,37 +172,47 @@ class ControlPlaneCountsTest {
 
             assertThat(MetadataRules.difference(zooKeeper.tree(), metadata.image()))
                     .isEmpty();
-            int written = metadata.image().topics().values().stream()
-                    .flatMap(topic -> topic.partitions().values().stream())
-                    .mapToInt(PartitionMetadata::partitionEpoch)
+            int written = zooKeeper.tree().paths().stream()
+                    .filter(StorePaths::isPartitionState)
+                    .mapToInt(path ->
+                            zooKeeper.tree().read(path, null).orElseThrow().version())
                     .sum();
-            return new Counts(metadata.image().partitionCount(), reads, written, bytes);
+            return new Counts(
+                    metadata.image().partitionCount(), reads, written, factPartitions > 0 ? factBytes : bytes);
         }
 
         @Override
         public void send(int brokerId, ApiMessage request, Consumer<ApiMessage> onResponse) {
             if (request instanceof UpdateMetadataRequest update) {
-                if (brokerId == 2) {
+                if (brokerId == 3 && !update.fact().isEmpty()) {
+                    assertThat(DerivedRequests.of(update, metadata.image(), brokerId))
+                            .isPresent();
+                    factBytes += sizeOf(UpdateMetadataRequest.builder()
+                            .fact(update.fact())
+                            .digestAfterFact(update.digestAfterFact())
+                            .build());
+                } else if (brokerId == 2) {
                     metadata.apply(update);
-                    count(UpdateMetadataRequest.builder()
+                    bytes += sizeOf(UpdateMetadataRequest.builder()
                             .topicStates(update.topicStates())
                             .build());
                 }
                 loop.execute(() -> onResponse.accept(
                         UpdateMetadataResponse.builder().digest(digest).build()));
             } else if (brokerId == 2 && request instanceof LeaderAndIsrRequest roles) {
-                count(LeaderAndIsrRequest.builder()
+                bytes += sizeOf(LeaderAndIsrRequest.builder()
                         .topicStates(roles.topicStates())
                         .build());
             }
         }
 
         /** The callers leave out the lists of brokers, which grow with those. */
-        private void count(ApiMessage request) {
+        private static int sizeOf(ApiMessage request) {
             WireWriter out = new WireWriter(UnpooledByteBufAllocator.DEFAULT, 1_024);
             request.write(out, request.apiKey().highestVersion());
-            bytes += out.size();
+            int size = out.size();
             out.release();
+            return size;
         }
 
         @Override

@@ -88,6 +88,7 @@ final class DisasterSimulation extends Run {
         this.replicas = Math.min(Simulation.BROKERS, 1 + chance.nextInt(4));
         topic.put("retention.ms", "-1");
         topic.put("min.insync.replicas", replicas == 1 || chance.nextInt(4) == 0 ? "1" : "2");
+        settings.putAll(Variant.factSettings(seed));
         settings.put("log.dirs", chance.nextBoolean() ? "/data" : "/data1,/data2");
         for (int left = chance.nextInt(4) == 0 ? 2 : 1; left > 0; left--) {
             disasters.add(Disaster.draw(chance, onQuorum));

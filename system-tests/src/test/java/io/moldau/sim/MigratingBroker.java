@@ -88,7 +88,8 @@ final class MigratingBroker {
                 new Alarms(),
                 topic -> false,
                 false,
-                StandbyTopics.NONE));
+                StandbyTopics.NONE,
+                () -> 0));
         BrokerLifecycle membership = new BrokerLifecycle(store, loop, process.newChance());
         if (kinds.length == 1) {
             membership.listenToMigrations(errors::add);

@@ -5,12 +5,12 @@ import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.cluster.LeaderAndIsr;
 import io.moldau.controller.store.ConfigNode;
 import io.moldau.controller.store.MemoryTree;
-import io.moldau.controller.store.PartitionStateNode;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.TopicNode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Ordered;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.sim.check.StoredStates;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -113,22 +113,17 @@ final class StoreView {
 
     /** The stored leader of a partition; -1 if there is none. */
     int leader(TopicPartition id) {
-        return tree.read(StorePaths.partitionState(id.topic(), id.partition()), null)
-                .map(node -> PartitionStateNode.decode(id, node).leader())
-                .orElse(LeaderAndIsr.NO_LEADER);
+        return StoredStates.of(tree, id).map(LeaderAndIsr::leader).orElse(LeaderAndIsr.NO_LEADER);
     }
 
     /** The stored leader epoch of a partition; -1 if there is none. */
     int leaderEpoch(TopicPartition id) {
-        return tree.read(StorePaths.partitionState(id.topic(), id.partition()), null)
-                .map(node -> PartitionStateNode.decode(id, node).leaderEpoch())
-                .orElse(-1);
+        return StoredStates.of(tree, id).map(LeaderAndIsr::leaderEpoch).orElse(-1);
     }
 
     /** Whether the partition's leader epoch has begun with an in-sync replica whose broker had been killed. */
     boolean isRestarted(TopicPartition id) {
-        return tree.read(StorePaths.partitionState(id.topic(), id.partition()), null)
-                .map(node -> PartitionStateNode.decode(id, node))
+        return StoredStates.of(tree, id)
                 .filter(state -> state.restartEpoch() == state.leaderEpoch())
                 .isPresent();
     }
@@ -148,10 +143,7 @@ final class StoreView {
     }
 
     private boolean isUnsettled(TopicPartition id) {
-        String topic = id.topic();
-        LeaderAndIsr state = tree.read(StorePaths.partitionState(topic, id.partition()), null)
-                .map(node -> PartitionStateNode.decode(id, node))
-                .orElseThrow();
+        LeaderAndIsr state = StoredStates.of(tree, id).orElseThrow();
         return assignment(id)
                 .filter(assignment -> assignment.isSettled()
                         && state.leader() != LeaderAndIsr.NO_LEADER
@@ -165,11 +157,8 @@ final class StoreView {
             Matcher state = path.endsWith("/state") ? STATE_PATH.matcher(path) : null;
             if (state != null && state.matches()) {
                 TopicPartition partition = new TopicPartition(state.group(1), Integer.parseInt(state.group(2)));
-                tree.read(path, null)
-                        .ifPresent(node -> found.put(
-                                partition,
-                                Ordered.copyOf(PartitionStateNode.decode(partition, node)
-                                        .isr())));
+                StoredStates.of(tree, partition)
+                        .ifPresent(stored -> found.put(partition, Ordered.copyOf(stored.isr())));
             }
         }
         return found;

@@ -4,6 +4,7 @@ import io.moldau.protocol.runtime.Ordered;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
@@ -93,6 +94,7 @@ record Variant(
         if (seed % AUDITED_EVERY == 0) {
             brokers.put("moldau.audit.interval.ms", "2000");
         }
+        brokers.putAll(factSettings(seed));
         boolean small = chance.nextInt(4) == 0;
         if (small) {
             brokers.putAll(SMALL_LIMITS);
@@ -145,5 +147,14 @@ record Variant(
     /** Whether {@code __consumer_offsets} is compacted during the run. */
     boolean isCleaned() {
         return brokers.containsKey("log.cleaner.enable");
+    }
+
+    /** Even one changed partition makes a fact. About half of the seeds begin with the level, whatever else they have. */
+    static Map<String, String> factSettings(long seed) {
+        return new TreeMap<>(Map.of(
+                "moldau.controller.fact.min.partitions",
+                "1",
+                "moldau.partition.version",
+                Integer.toString(Long.bitCount(seed) % 2)));
     }
 }

@@ -33,6 +33,9 @@ public record Feature(String name, int highest) {
     /** Share groups (KIP-932). */
     public static final Feature SHARE = named("share.version").orElseThrow();
 
+    /** The death of a broker, and its return to many ISRs, as one fact. */
+    public static final Feature PARTITIONS = named("partition.version").orElseThrow();
+
     /** Tiered storage. */
     public static final Feature REMOTE = named("remote.version").orElseThrow();
 

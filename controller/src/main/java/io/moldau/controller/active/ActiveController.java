@@ -51,6 +51,7 @@ final class ActiveController implements Publisher.Listener {
     private final Consumer<ActiveController> onBroken;
     private final Lifetime lifetime = new Lifetime();
     private final EpochReads reads;
+    private final WriteBehind behind;
     private final Decisions decisions;
     private final TopicDeletionManager deletions;
     private final RollCalls rollCalls;
@@ -86,12 +87,14 @@ final class ActiveController implements Publisher.Listener {
         this.hangs = hangs;
         this.onBroken = onBroken;
         this.reads = new EpochReads(context.store(), lifetime, this::onReadFailure);
+        this.behind = new WriteBehind(context.store(), elected);
         this.decisions = new Decisions(
                 context.store(),
                 context.loop(),
                 context.clock(),
                 metrics,
-                elected.epochVersion(),
+                behind,
+                context.factPartitions(),
                 ClusterImage.empty(context.clusterId()),
                 context.publisher(),
                 this::onApplied,
@@ -154,14 +157,19 @@ final class ActiveController implements Publisher.Listener {
      * @param configs a view of all settings; once this controller is ready, changes come through {@link #onConfig}
      */
     void begin(Map<ConfigEntity, Map<String, String>> configs) {
-        MetadataStore store = context.store();
         context.publisher().open(this);
+        behind.inherit(elected.facts(), reads, () -> read(configs));
+    }
+
+    private void read(Map<ConfigEntity, Map<String, String>> configs) {
+        MetadataStore store = context.store();
         BrokerReader.read(
                 store,
                 MetadataStore.NO_WATCH,
                 reads.then(brokers -> store.children(
                         StorePaths.DELETE_TOPICS,
-                        reads.then(deleting -> new TopicTakeOver(context.brokerId(), reads, elected, context.standby())
+                        reads.then(deleting -> new TopicTakeOver(
+                                        context.brokerId(), reads, elected, behind.fence(), context.standby())
                                 .begin(
                                         brokers,
                                         decisions::storeDigests,
@@ -379,7 +387,9 @@ final class ActiveController implements Publisher.Listener {
         decisions.submit(
                 ControllerEvent.LEADER_ELECTION,
                 event,
-                image -> BrokerChange.replaceLeaders(image, suspects.without(registered.apply(image))),
+                image -> context.factPartitions().getAsInt() > 0
+                        ? BrokerChange.removeGone(image, suspects.without(registered.apply(image)))
+                        : BrokerChange.replaceLeaders(image, suspects.without(registered.apply(image))),
                 (image, anyGone) -> BrokerChange.decide(image, suspects.without(registered.apply(image)), anyGone),
                 stored -> stored.ifPresent(withoutIsr -> {
                     if (!withoutIsr.isEmpty()) {

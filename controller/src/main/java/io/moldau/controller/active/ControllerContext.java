@@ -7,6 +7,7 @@ import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
@@ -23,6 +24,7 @@ import java.util.random.RandomGenerator;
  *     inter-broker protocol below 2.8
  * @param hasBucket whether this broker has tiered storage: any topic may then have a directory in the bucket
  * @param standby what this broker knows before it is the controller
+ * @param factPartitions how many partitions an event of brokers must change now to be stored as one fact; 0 for never
  */
 public record ControllerContext(
         MetadataStore store,
@@ -37,4 +39,5 @@ public record ControllerContext(
         Alarms alarms,
         Predicate<String> kafkaHasNoId,
         boolean hasBucket,
-        StandbyTopics standby) {}
+        StandbyTopics standby,
+        IntSupplier factPartitions) {}

@@ -1,17 +1,19 @@
 package io.moldau.controller.active;
 
+import io.moldau.controller.cluster.BrokerFact;
 import io.moldau.controller.cluster.BrokerRegistration;
+import io.moldau.controller.cluster.ClusterChange;
 import io.moldau.controller.cluster.ClusterDelta;
 import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.controller.cluster.TopicDigest;
 import io.moldau.controller.policy.Decision;
+import io.moldau.controller.policy.FactFinder;
 import io.moldau.controller.publish.Publisher;
 import io.moldau.controller.store.DigestNode;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreOp;
-import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.TransactionSize;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.ContainedLoop;
@@ -24,6 +26,8 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +38,9 @@ import org.slf4j.LoggerFactory;
  * <p>Every transaction checks that the controller epoch in the store is still this one. When a transaction fails, or
  * its outcome is unknown, the image may differ from the store: the controller aborts its epoch, decides nothing more,
  * and reloads the state in the next epoch.
+ *
+ * <p>A decision that is one {@link BrokerFact} counts as persisted once the fact is stored. Its states are written when no
+ * event waits, and at the latest before another kind of decision writes anything.
  *
  * <p>A request of a client may also lose a harmless race, because a Kafka broker creates topics in the store without
  * the controller. Nothing of such a request is stored. It is decided again after the watches had time to report the
@@ -52,11 +59,15 @@ final class Decisions {
     /** The maximum number of attempts for a request that keeps losing races. */
     static final int MAX_ATTEMPTS = 5;
 
+    /** The states of a fact are written this much later, so that the brokers have the processors for their new roles. */
+    static final long WRITE_BEHIND_MS = 2_000;
+
     private final MetadataStore store;
     private final Loop loop;
     private final Clock clock;
     private final ControllerMetrics metrics;
-    private final int epochVersion;
+    private final WriteBehind behind;
+    private final IntSupplier factPartitions;
     private final Publisher publisher;
     private final Consumer<ClusterImage> onApplied;
     private final Runnable onBroken;
@@ -68,11 +79,16 @@ final class Decisions {
     /** Whether the transactions of an event are in flight. */
     private boolean busy;
 
+    /** How many facts have been stored, and that count at the last time when their states fell due. */
+    private long facts;
+
+    private long dueFacts;
+
     private boolean deciding;
     private boolean ended;
 
     /**
-     * @param epochVersion the version of the node with the controller epoch after this election
+     * @param factPartitions see {@link ControllerContext#factPartitions}
      * @param image without topics
      * @param onApplied runs after each change of the image was published
      * @param onBroken runs once if the epoch is aborted
@@ -82,7 +98,8 @@ final class Decisions {
             Loop loop,
             Clock clock,
             ControllerMetrics metrics,
-            int epochVersion,
+            WriteBehind behind,
+            IntSupplier factPartitions,
             ClusterImage image,
             Publisher publisher,
             Consumer<ClusterImage> onApplied,
@@ -91,7 +108,8 @@ final class Decisions {
         this.loop = loop;
         this.clock = clock;
         this.metrics = metrics;
-        this.epochVersion = epochVersion;
+        this.behind = behind;
+        this.factPartitions = factPartitions;
         this.image = image;
         this.publisher = publisher;
         this.onApplied = onApplied;
@@ -124,6 +142,15 @@ final class Decisions {
             callback.accept(Optional.empty());
         }
     }
+
+    /** A decision on its way to the store, with the image and the digest after it. */
+    private record Decided<R>(
+            Event<R> event,
+            Decision<R> decision,
+            ClusterDelta delta,
+            ClusterImage next,
+            TopicDigest digest,
+            long startNs) {}
 
     ClusterImage image() {
         return image;
@@ -213,6 +240,7 @@ final class Decisions {
     void end() {
         if (!ended) {
             ended = true;
+            behind.end();
             image = ClusterImage.empty(image.clusterId());
             List<Event<?>> abandoned = new ArrayList<>(queue);
             queue.clear();
@@ -231,6 +259,26 @@ final class Decisions {
             decide(queue.remove());
         }
         deciding = false;
+        if (!busy && !ended && !behind.isEmpty() && dueFacts == facts) {
+            busy = true;
+            behind.writeSome(outcome -> onWrittenBehind(outcome, () -> {}, () -> {
+                busy = false;
+                next();
+            }));
+        }
+    }
+
+    private void onWrittenBehind(Outcome<Boolean> outcome, Runnable onEnded, Runnable proceed) {
+        if (ended) {
+            onEnded.run();
+        } else if (outcome.isDone()) {
+            proceed.run();
+        } else {
+            LOG.warn("the states that follow from a fact were not stored: {}", outcome);
+            end();
+            onEnded.run();
+            onBroken.run();
+        }
     }
 
     private <R> void decide(Event<R> event) {
@@ -256,18 +304,62 @@ final class Decisions {
                 event.name(),
                 decision.ops().size(),
                 decision.changes().size());
-        StoreOp fence = new StoreOp.Check(StorePaths.CONTROLLER_EPOCH, epochVersion);
         ClusterDelta delta = ClusterDelta.on(image, decision.changes());
         ClusterImage next = delta.apply(image);
-        TopicDigest nextDigest = digest.after(image, delta, next);
-        Persistence.store(store, fence, digestWrite(next, nextDigest), decision.ops(), outcome -> {
+        var decided = new Decided<>(event, decision, delta, next, digest.after(image, delta, next), startNs);
+        Optional<BrokerFact> fact = factOf(decision, next);
+        if (fact.isPresent()) {
+            defer(decided, fact.get());
+        } else if (!behind.isEmpty() && needsStoredStates(decision)) {
+            behind.writeAll(() -> !ended, outcome -> onWrittenBehind(outcome, event::abandon, () -> persist(decided)));
+        } else {
+            persist(decided);
+        }
+    }
+
+    /** While facts are left, a small decision becomes one too: otherwise it would wait for all their writes. */
+    private Optional<BrokerFact> factOf(Decision<?> decision, ClusterImage next) {
+        int least = factPartitions.getAsInt();
+        return least > 0 && decision.ops().size() >= (behind.isEmpty() ? least : 1)
+                ? FactFinder.of(image, decision, next).filter(behind::hasRoomFor)
+                : Optional.empty();
+    }
+
+    /** A new broker may be Kafka. A successor would apply the facts to a new topic, which this image has not done. */
+    private static boolean needsStoredStates(Decision<?> decision) {
+        return !decision.ops().isEmpty()
+                || decision.changes().stream()
+                        .anyMatch(change -> change instanceof ClusterChange.BrokerAppeared
+                                || change instanceof ClusterChange.TopicSet);
+    }
+
+    private <R> void defer(Decided<R> decided, BrokerFact fact) {
+        long count = ++facts;
+        behind.defer(fact, decided.decision().ops(), digestWrite(decided.next(), decided.digest()), outcome -> {
+            if (ended) {
+                decided.event().abandon();
+            } else if (outcome.isDone()) {
+                loop.schedule(WRITE_BEHIND_MS, () -> {
+                    dueFacts = Math.max(dueFacts, count);
+                    next();
+                });
+                apply(decided, fact);
+            } else {
+                abortEpoch(decided.event(), outcome);
+            }
+        });
+    }
+
+    private <R> void persist(Decided<R> decided) {
+        Event<R> event = decided.event();
+        Decision<R> decision = decided.decision();
+        StoreOp fence = behind.fence();
+        Persistence.store(store, fence, digestWrite(decided.next(), decided.digest()), decision.ops(), outcome -> {
             if (ended) {
                 event.abandon();
             } else if (outcome.isDone()) {
                 deleteLeftovers(fence, decision.leftovers());
-                digest = nextDigest;
-                apply(event, decision, delta, next);
-                metrics.handling(event.kind()).record((clock.nanos() - startNs) / 1_000);
+                apply(decided, null);
             } else if (event.isRequest() && isLostRace(decision, outcome)) {
                 retry(event, outcome);
             } else if (event.isRequest() && isRefused(decision, outcome)) {
@@ -333,13 +425,16 @@ final class Decisions {
         next();
     }
 
-    private <R> void apply(Event<R> event, Decision<R> decision, ClusterDelta delta, ClusterImage next) {
+    private <R> void apply(Decided<R> decided, @Nullable BrokerFact fact) {
+        Event<R> event = decided.event();
+        Decision<R> decision = decided.decision();
+        digest = decided.digest();
         busy = false;
         if (!decision.changes().isEmpty()) {
             StateChangeLog.log(image, decision.changes(), metrics::countUncleanElection);
             ClusterImage before = image;
-            image = next;
-            publisher.publish(before, delta, next);
+            image = decided.next();
+            publisher.publish(before, decided.delta(), image, fact, digest);
         }
         ContainedLoop.contain(() -> event.callback().accept(Optional.of(decision.answer())), failure -> {
             loop.onContained("the answer of " + event.name(), failure);
@@ -348,6 +443,7 @@ final class Decisions {
         if (!decision.changes().isEmpty() && !ended) {
             onApplied.accept(image);
         }
+        metrics.handling(event.kind()).record((clock.nanos() - decided.startNs()) / 1_000);
         next();
     }
 

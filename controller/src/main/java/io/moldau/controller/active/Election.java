@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Elects the controller together with the other brokers, and watches who it is. Lives on the store's loop.
  *
  * <p>One transaction creates the controller's node and raises the controller epoch. Every write of the winner checks
- * the version that this gave the epoch's node: once another broker is elected, the writes of the former controller
+ * the version of the epoch's node: once another broker is elected, the writes of the former controller
  * fail, whatever it believes.
  */
 final class Election {
@@ -57,7 +57,7 @@ final class Election {
     private final int brokerId;
     private final Listener listener;
     private Role role = new Role.Idle();
-    private boolean wasElected;
+    private int lastOwnEpoch = UNKNOWN;
 
     /** From this broker's registration to the end of its session. */
     private Lifetime session = new Lifetime();
@@ -155,7 +155,7 @@ final class Election {
         if (role instanceof Role.Elected elected && !renewing) {
             renewing = true;
             ElectedEpoch before = elected.epoch();
-            ElectedEpoch next = new ElectedEpoch(before.epoch() + 1, before.epochVersion() + 1);
+            ElectedEpoch next = new ElectedEpoch(before.epoch() + 1, before.epochVersion() + 1, before.facts());
             store.commit(List.of(raiseEpoch(next)), session.bind(outcome -> onRenewed(next, outcome)));
         }
     }
@@ -168,7 +168,7 @@ final class Election {
         if (outcome.isDone()) {
             become(new Role.Elected(next));
         } else if (!outcome.failedWith(StoreError.CONNECTION_LOSS)) {
-            // Another broker was elected, or an earlier renewal succeeded whose answer was lost.
+            // Another broker was elected, the node has had facts since, or an earlier renewal's answer was lost.
             become(new Role.Idle());
             runForElection();
         }
@@ -249,7 +249,9 @@ final class Election {
             return;
         }
         epochWatched = true;
-        LOG.error("{} is no number: there is no controller until it is one", StorePaths.CONTROLLER_EPOCH);
+        LOG.error(
+                "{} is no number, or has facts of a later release: there is no controller until that changes",
+                StorePaths.CONTROLLER_EPOCH);
         Runnable changed = session.bind(() -> {
             epochWatched = false;
             runForElection();
@@ -273,10 +275,12 @@ final class Election {
                     && read.value()
                             .filter(node -> node.czxid() == controller.czxid())
                             .isPresent();
-            if (unchanged && (!isOurs(controller) || controller.czxid() == foundCzxid)) {
+            boolean isUsed = epoch(epochNode) == lastOwnEpoch && !(role instanceof Role.Elected);
+            if (unchanged && (!isOurs(controller) || controller.czxid() == foundCzxid || isUsed)) {
                 run(Optional.of(controller), epochNode);
             } else if (unchanged && !(role instanceof Role.Elected)) {
-                become(new Role.Elected(new ElectedEpoch(epoch(epochNode), epochNode.version())));
+                become(new Role.Elected(new ElectedEpoch(
+                        epoch(epochNode), epochNode.version(), ControllerEpochNode.facts(epochNode.data()))));
             } else if (read.isDone() && !unchanged) {
                 runForElection();
             }
@@ -289,9 +293,13 @@ final class Election {
                 .filter(id -> id != brokerId)
                 .findFirst();
         // The node of an earlier epoch of this process names nobody who has failed.
-        boolean succeedsOwnProcess = replaced.isPresent() && deposed.isEmpty() && !wasElected;
-        ElectedEpoch next =
-                new ElectedEpoch(epoch(epochNode) + 1, epochNode.version() + 1, deposed, succeedsOwnProcess);
+        boolean succeedsOwnProcess = replaced.isPresent() && deposed.isEmpty() && lastOwnEpoch == UNKNOWN;
+        ElectedEpoch next = new ElectedEpoch(
+                epoch(epochNode) + 1,
+                epochNode.version() + 1,
+                deposed,
+                succeedsOwnProcess,
+                ControllerEpochNode.facts(epochNode.data()));
         List<StoreOp> ops = new ArrayList<>();
         replaced.ifPresent(node -> ops.add(new StoreOp.Delete(StorePaths.CONTROLLER, node.version())));
         ops.add(StoreOp.createEphemeral(StorePaths.CONTROLLER, new ControllerNode(brokerId, clock.wallMs()).encode()));
@@ -308,11 +316,12 @@ final class Election {
 
     private static StoreOp raiseEpoch(ElectedEpoch next) {
         return StoreOp.set(
-                StorePaths.CONTROLLER_EPOCH, ControllerEpochNode.encode(next.epoch()), next.epochVersion() - 1);
+                StorePaths.CONTROLLER_EPOCH,
+                ControllerEpochNode.encode(next.epoch(), next.facts()),
+                next.epochVersion() - 1);
     }
 
     private void become(Role next) {
-        wasElected |= next instanceof Role.Elected;
         Role before = role;
         if (before.equals(next)) {
             return;
@@ -326,6 +335,7 @@ final class Election {
             listener.onResigned();
         }
         if (next instanceof Role.Elected elected) {
+            lastOwnEpoch = elected.epoch().epoch();
             LOG.info(
                     "broker {} is the controller of epoch {}",
                     brokerId,
@@ -339,6 +349,7 @@ final class Election {
 
     private static int epoch(StoredNode node) {
         try {
+            var unused = ControllerEpochNode.facts(node.data());
             return ControllerEpochNode.decode(node.data());
         } catch (MalformedNodeException e) {
             return UNKNOWN;

@@ -28,12 +28,14 @@ final class TopicTakeOver {
     private final int brokerId;
     private final EpochReads reads;
     private final ElectedEpoch elected;
+    private final StoreOp fence;
     private final StandbyTopics standby;
 
-    TopicTakeOver(int brokerId, EpochReads reads, ElectedEpoch elected, StandbyTopics standby) {
+    TopicTakeOver(int brokerId, EpochReads reads, ElectedEpoch elected, StoreOp fence, StandbyTopics standby) {
         this.brokerId = brokerId;
         this.reads = reads;
         this.elected = elected;
+        this.fence = fence;
         this.standby = standby;
     }
 
@@ -56,10 +58,12 @@ final class TopicTakeOver {
     /**
      * A controller that is replaced while it lives has found its image wrong, or an operator wants the store read again.
      * Kafka's brokers may write ISRs themselves. While this broker was not registered, a recovery may have rewritten the store.
+     * The replay of facts has raised leader epochs.
      */
     private boolean holds(DigestNode last, Map<Integer, BrokerRegistration> brokers) {
         BrokerRegistration own = brokers.get(brokerId);
         return own != null
+                && elected.facts().isEmpty()
                 && own.epoch() <= last.brokerEpoch()
                 && last.controllerEpoch() == elected.epoch() - 1
                 && (elected.deposed().isPresent() || !brokers.containsKey(last.controllerId()))
@@ -67,7 +71,6 @@ final class TopicTakeOver {
     }
 
     private void replaceNode(boolean exists, Runnable onWritable) {
-        StoreOp fence = new StoreOp.Check(StorePaths.CONTROLLER_EPOCH, elected.epochVersion());
         reads.store().commit(DigestNode.replacement(fence, exists), outcome -> {
             if (outcome.isDone()) {
                 onWritable.run();

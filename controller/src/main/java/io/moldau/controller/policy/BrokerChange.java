@@ -38,6 +38,19 @@ public final class BrokerChange {
     }
 
     /**
+     * Like {@link #replaceLeaders}, where one fact can stand for all writes: the brokers leave every ISR at once. The
+     * answer is false, as no ISR is left to mend.
+     */
+    public static Decision<Boolean> removeGone(ClusterImage image, Map<Integer, BrokerRegistration> live) {
+        List<ClusterChange> gone = gone(image, live);
+        Decision.Builder builder = new Decision.Builder();
+        if (!gone.isEmpty()) {
+            ReelectAll.admit(builder, apply(builder, image, gone), List.of());
+        }
+        return builder.answer(false);
+    }
+
+    /**
      * Elects leaders for the brokers that are live now. The answer holds the partitions that lost their last in-sync
      * replica because it may lack records.
      *

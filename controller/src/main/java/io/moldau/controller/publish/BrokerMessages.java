@@ -8,6 +8,7 @@ import io.moldau.controller.cluster.LeaderRecoveryState;
 import io.moldau.controller.cluster.PartitionImage;
 import io.moldau.controller.cluster.TopicImage;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DescribeLogEndsRequest;
 import io.moldau.protocol.message.DescribeLogEndsRequest.LogEndTopic;
 import io.moldau.protocol.message.LeaderAndIsrRequest;
@@ -29,9 +30,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 
-/** Builds the requests to brokers from one image. */
-final class BrokerMessages {
+/** Builds the requests to brokers from one image. A broker builds the same parts from a fact. */
+public final class BrokerMessages {
 
     /** The leader, and the leader epoch, of a partition that is being deleted. */
     static final int DURING_DELETE = -2;
@@ -46,7 +48,7 @@ final class BrokerMessages {
     }
 
     /** The role of a broker in a partition that has a leader and ISR. */
-    static LeaderAndIsrPartitionState role(int brokerId, PartitionImage partition, boolean isNew) {
+    public static LeaderAndIsrPartitionState role(int brokerId, PartitionImage partition, boolean isNew) {
         LeaderAndIsr state = leadership(partition);
         return LeaderAndIsrPartitionState.builder()
                 .partitionIndex(partition.partition())
@@ -110,8 +112,8 @@ final class BrokerMessages {
                 .build();
     }
 
-    /** A builder with the content of a request that this controller has made; it asks for no digest. */
-    static UpdateMetadataRequest.Builder copyOf(UpdateMetadataRequest request) {
+    /** A builder with the content of a request that a Moldau controller has made, without its fact; it asks for no digest. */
+    public static UpdateMetadataRequest.Builder copyOf(UpdateMetadataRequest request) {
         return UpdateMetadataRequest.builder()
                 .controllerId(request.controllerId())
                 .controllerEpoch(request.controllerEpoch())
@@ -130,6 +132,16 @@ final class BrokerMessages {
                 .brokerEpoch(request.brokerEpoch())
                 .topicStates(request.topicStates())
                 .liveLeaders(request.liveLeaders());
+    }
+
+    /** UpdateMetadata or LeaderAndIsr without any partition; another request as it is. */
+    static ApiMessage withoutTopics(ApiMessage request) {
+        if (request instanceof UpdateMetadataRequest update) {
+            return copyOf(update).topicStates(List.of()).build();
+        }
+        return request instanceof LeaderAndIsrRequest roles
+                ? copyOf(roles).topicStates(List.of()).build()
+                : request;
     }
 
     /** Stops the broker's replicas of a topic that is being deleted, and with {@code delete} deletes their logs. */
@@ -183,6 +195,12 @@ final class BrokerMessages {
 
     /** The state of a partition that has a leader and ISR, which is the same for every broker. */
     UpdateMetadataPartitionState metadataState(String topic, PartitionImage partition, boolean deleting) {
+        return metadataState(partition, deleting, image.canServe(topic, partition.partition()));
+    }
+
+    /** The same, given the brokers whose replicas are online. */
+    public static UpdateMetadataPartitionState metadataState(
+            PartitionImage partition, boolean deleting, IntPredicate online) {
         LeaderAndIsr state = leadership(partition);
         return UpdateMetadataPartitionState.builder()
                 .partitionIndex(partition.partition())
@@ -198,9 +216,7 @@ final class BrokerMessages {
                 .addingReplicas(partition.assignment().adding())
                 .removingReplicas(partition.assignment().removing())
                 .replicas(partition.replicas())
-                .offlineReplicas(BrokerLists.filter(
-                        partition.replicas(),
-                        image.canServe(topic, partition.partition()).negate()))
+                .offlineReplicas(BrokerLists.filter(partition.replicas(), online.negate()))
                 .build();
     }
 

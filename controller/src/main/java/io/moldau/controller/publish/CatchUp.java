@@ -5,19 +5,23 @@ import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.UpdateMetadataResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the whole state to one broker that has been asked for its digest, and leaves out what the answer confirms.
- * Nothing waits for that answer: a request that is merged or sent before it stays whole. On the controller's loop.
+ * Shortens the requests of one delta to one broker by what its earlier answers show: the topics that its digest confirms,
+ * or all if it has derived them from a fact. Nothing waits for these answers: a request that is merged or sent before
+ * them stays whole. On the controller's loop.
  */
 final class CatchUp {
 
-    private record Whole(ApiMessage request, Difference difference) {}
-
     private final BrokerChannel channel;
     private final int brokerId;
-    private final List<Whole> waiting = new ArrayList<>();
+    private final List<ApiMessage> waiting = new ArrayList<>();
+
+    /** Null unless the requests have the whole state. */
+    private @Nullable Difference difference;
+
     private @Nullable TopicDigest held;
 
     CatchUp(BrokerChannel channel, int brokerId) {
@@ -25,21 +29,42 @@ final class CatchUp {
         this.brokerId = brokerId;
     }
 
+    /** Notes that the requests have the whole state, of which the broker may hold all but this. */
+    CatchUp beyond(Difference changes) {
+        difference = changes;
+        return this;
+    }
+
     void onAnswer(UpdateMetadataResponse response) {
         TopicDigest.of(response.digest()).ifPresent(digest -> {
             held = digest;
-            waiting.forEach(whole -> channel.replace(
-                    brokerId, whole.request(), whole.difference().shorten(whole.request(), digest)));
+            replaceAll(this::withoutHeld);
         });
-        waiting.clear();
     }
 
-    /** The request to send in place of one with the whole state. */
-    ApiMessage shorten(ApiMessage request, Difference difference) {
-        if (held != null) {
-            return difference.shorten(request, held);
+    /** A broker that has named no digest may lack roles that the fact does not concern. */
+    void onDerived() {
+        if (difference == null || held != null) {
+            replaceAll(BrokerMessages::withoutTopics);
         }
-        waiting.add(new Whole(request, difference));
-        return request;
+    }
+
+    /** The request to send in the place of this one. */
+    ApiMessage shorten(ApiMessage request) {
+        ApiMessage shorter = withoutHeld(request);
+        waiting.add(shorter);
+        return shorter;
+    }
+
+    private ApiMessage withoutHeld(ApiMessage request) {
+        return difference == null || held == null ? request : difference.shorten(request, held);
+    }
+
+    private void replaceAll(UnaryOperator<ApiMessage> shortener) {
+        waiting.replaceAll(request -> {
+            ApiMessage shorter = shortener.apply(request);
+            channel.replace(brokerId, request, shorter);
+            return shorter;
+        });
     }
 }

@@ -1,10 +1,13 @@
 package io.moldau.controller.publish;
 
+import io.moldau.controller.cluster.BrokerFact;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.cluster.ClusterChange;
 import io.moldau.controller.cluster.ClusterDelta;
 import io.moldau.controller.cluster.ClusterImage;
+import io.moldau.controller.cluster.TopicDigest;
 import io.moldau.controller.cluster.TopicImage;
+import io.moldau.controller.store.FactText;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ApiMessage;
@@ -19,7 +22,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,8 +80,18 @@ public final class Publisher {
         listener = toNotify;
     }
 
-    /** Sends a delta to every broker that it concerns; it leads from {@code before} to {@code image}. */
-    public void publish(ClusterImage before, ClusterDelta delta, ClusterImage image) {
+    /**
+     * Sends a delta to every broker that it concerns; it leads from {@code before} to {@code image}.
+     *
+     * @param fact from which all changed states follow, or null
+     * @param digest of {@code image}
+     */
+    public void publish(
+            ClusterImage before,
+            ClusterDelta delta,
+            ClusterImage image,
+            @Nullable BrokerFact fact,
+            TopicDigest digest) {
         channel.connect(image.brokers().values(), listener::onRefused);
         firstSequences.keySet().retainAll(image.brokers().keySet());
         if (image.controllerEpoch() != before.controllerEpoch()) {
@@ -87,22 +99,48 @@ public final class Publisher {
             image.brokers().values().forEach(broker -> awaitingTopics.put(broker.id(), askForDigest(image, broker)));
             return;
         }
-        Map<Integer, UnaryOperator<ApiMessage>> shorteners =
+        Map<Integer, CatchUp> catchUps =
                 awaitingTopics.isEmpty() ? catchUpReturned(before, image) : catchUpAll(delta, image);
+        // No broker knows enough to derive the offline replicas.
+        if (fact != null && image.offline().isEmpty()) {
+            sendFact(image, FactText.encode(fact), digest.sums(), catchUps);
+        }
         for (BrokerUpdates.Message message : BrokerUpdates.of(image, delta, brokerListener)) {
             BrokerRegistration broker = message.broker();
-            ApiMessage request = shorteners
-                    .getOrDefault(broker.id(), UnaryOperator.identity())
-                    .apply(numbered(broker, message.request()));
-            channel.send(broker.id(), request, response -> onResponse(broker, response));
+            ApiMessage request = numbered(broker, message.request());
+            CatchUp catchUp = catchUps.get(broker.id());
+            channel.send(
+                    broker.id(),
+                    catchUp == null ? request : catchUp.shorten(request),
+                    response -> onResponse(broker, response));
         }
         if (!image.brokers().keySet().containsAll(before.brokers().keySet())) {
             beforeDeparture = before;
         }
     }
 
+    /** The ordinary requests follow, for a broker that cannot derive them. This one gets them without the network. */
+    private void sendFact(ClusterImage image, String fact, List<Long> digest, Map<Integer, CatchUp> catchUps) {
+        BrokerMessages messages = new BrokerMessages(image, brokerListener);
+        for (BrokerRegistration broker : image.brokers().values()) {
+            if (broker.id() != image.controllerId()) {
+                CatchUp catchUp = catchUps.computeIfAbsent(broker.id(), id -> new CatchUp(channel, id));
+                UpdateMetadataRequest request = withNumber(broker, messages.updateMetadata(broker, List.of()))
+                        .fact(fact)
+                        .digestAfterFact(digest)
+                        .build();
+                channel.send(broker.id(), request, response -> {
+                    if (((UpdateMetadataResponse) response).hasDerived()) {
+                        catchUp.onDerived();
+                    }
+                    onResponse(broker, response);
+                });
+            }
+        }
+    }
+
     /** The brokers may hold the topics as this controller has found them, before its elections. */
-    private Map<Integer, UnaryOperator<ApiMessage>> catchUpAll(ClusterDelta delta, ClusterImage image) {
+    private Map<Integer, CatchUp> catchUpAll(ClusterDelta delta, ClusterImage image) {
         List<TopicImage> found = new ArrayList<>();
         for (ClusterChange change : delta.changes()) {
             if (change instanceof ClusterChange.TopicSet set) {
@@ -110,9 +148,9 @@ public final class Publisher {
             }
         }
         Difference difference = new Difference(found, image.deleting(), image);
-        Map<Integer, UnaryOperator<ApiMessage>> shorteners = new HashMap<>();
-        awaitingTopics.forEach((id, catchUp) -> shorteners.put(id, request -> catchUp.shorten(request, difference)));
-        return shorteners;
+        Map<Integer, CatchUp> catchUps = new HashMap<>();
+        awaitingTopics.forEach((id, catchUp) -> catchUps.put(id, catchUp.beyond(difference)));
+        return catchUps;
     }
 
     /** To be called when a new controller has published the topics, or found none: the brokers' digests grow old. */
@@ -121,25 +159,25 @@ public final class Publisher {
     }
 
     /** A broker that has kept its registration has kept its image. No digest covers offline replicas. */
-    private Map<Integer, UnaryOperator<ApiMessage>> catchUpReturned(ClusterImage before, ClusterImage image) {
+    private Map<Integer, CatchUp> catchUpReturned(ClusterImage before, ClusterImage image) {
         ClusterImage left = beforeDeparture;
         if (left == null) {
-            return Map.of();
+            return new HashMap<>();
         }
-        Map<Integer, UnaryOperator<ApiMessage>> shorteners = new HashMap<>();
+        Map<Integer, CatchUp> catchUps = new HashMap<>();
         for (BrokerRegistration broker : image.brokers().values()) {
             BrokerRegistration earlier = left.brokers().get(broker.id());
             boolean hasReturned = !before.isLive(broker.id()) && earlier != null && earlier.epoch() == broker.epoch();
             if (hasReturned && broker.isMoldau() && image.offline().isEmpty()) {
                 Difference difference = new Difference(left.topics().values(), left.deleting(), image);
                 CatchUp catchUp = askForDigest(image, broker);
-                shorteners.put(broker.id(), request -> catchUp.shorten(request, difference));
+                catchUps.put(broker.id(), catchUp.beyond(difference));
             }
         }
         if (image.brokers().keySet().containsAll(left.brokers().keySet())) {
             beforeDeparture = null;
         }
-        return shorteners;
+        return catchUps;
     }
 
     /** Sends the controller and the live brokers. Kafka's brokers, and those of releases up to 0.8.0, answer without a digest. */

@@ -1,9 +1,12 @@
 package io.moldau.controller.store;
 
 import io.moldau.controller.cluster.ConfigEntity;
+import io.moldau.protocol.api.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The paths of nodes: those of a ZooKeeper-mode Kafka cluster, below the chroot of the store. */
@@ -52,7 +55,17 @@ public final class StorePaths {
             LOG_DIR_EVENTS,
             PRODUCER_ID_BLOCK);
 
+    private static final Pattern STATE = Pattern.compile(TOPICS + "/([^/]+)/partitions/(\\d{1,9})/state");
+
     private StorePaths() {}
+
+    /** The partition whose state a node has; empty for any other path. */
+    public static Optional<TopicPartition> partitionOfState(String path) {
+        Matcher parts = STATE.matcher(path);
+        return parts.matches()
+                ? Optional.of(new TopicPartition(parts.group(1), Integer.parseInt(parts.group(2))))
+                : Optional.empty();
+    }
 
     /** Whether ZooKeeper accepts this as one part of a path. */
     public static boolean isValidName(String name) {

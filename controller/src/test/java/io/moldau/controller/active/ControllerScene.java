@@ -71,7 +71,8 @@ abstract class ControllerScene {
                     alarms,
                     topic -> kafkaHasNoIds,
                     hasBucket,
-                    StandbyTopics.NONE));
+                    StandbyTopics.NONE,
+                    () -> 0));
             this.configs = new ConfigFeed(store, controller::onConfig);
             BrokerNode node = new BrokerNode(
                     List.of(new Endpoint("PLAINTEXT", SecurityProtocol.PLAINTEXT, "host" + id, 9092)),

@@ -58,7 +58,8 @@ class BrokerLifecycleTest extends StoreFixture {
                 new Alarms(),
                 topic -> false,
                 false,
-                StandbyTopics.NONE));
+                StandbyTopics.NONE,
+                () -> 0));
         BrokerRegistrar registrar = new BrokerRegistrar(session, loop, 1, node("a"), PATIENCE_MS, new Alarms());
         lifecycle.join(registrar, controller, registrations::add);
         scheduler.runReady();

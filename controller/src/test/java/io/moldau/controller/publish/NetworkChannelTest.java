@@ -160,7 +160,7 @@ class NetworkChannelTest {
         broker.on(
                 ApiKey.UPDATE_METADATA,
                 (request, header) ->
-                        new UpdateMetadataResponse(ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code(), List.of()));
+                        new UpdateMetadataResponse(ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code(), List.of(), false));
         connect(registration(1));
         send(1);
         send(2);

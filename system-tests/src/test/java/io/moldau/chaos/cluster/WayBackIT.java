@@ -55,7 +55,8 @@ class WayBackIT {
     private static final String SEGMENT = "00000000000000000000.log";
     private static final String OFFSETS = "__consumer_offsets-";
     private static final String TIERING = "remote.log.storage.system.enable";
-    private static final List<String> FEATURES = List.of("group.version", "share.version", "transaction.version");
+    private static final List<String> FEATURES =
+            List.of("group.version", "partition.version", "share.version", "transaction.version");
     private static final Map<String, String> ALICE = SecuredListeners.login("SCRAM-SHA-256", "alice");
 
     private final Path directory = BrokerFixture.freshDirectory("WayBack").toAbsolutePath();

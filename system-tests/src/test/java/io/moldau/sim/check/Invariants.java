@@ -6,8 +6,8 @@ import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.ReplicaState;
+import io.moldau.controller.cluster.LeaderAndIsr;
 import io.moldau.controller.store.MemoryTree;
-import io.moldau.controller.store.PartitionStateNode;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.StoredNode;
 import io.moldau.controller.store.TopicNode;
@@ -242,7 +242,7 @@ public final class Invariants {
     private final class Topics implements StoreRules.Listener {
 
         @Override
-        public void onState(TopicPartition partition, boolean isNew, StoredNode node) {
+        public void onState(TopicPartition partition, boolean isNew, LeaderAndIsr state) {
             String topic = partition.topic();
             if (isNew) {
                 partitions.remove(partition);
@@ -250,7 +250,7 @@ public final class Invariants {
                 tree.read(StorePaths.topic(topic), null).ifPresent(stored -> noteId(topic, stored));
             }
             if (!deleted.contains(topic) && !suspended.contains(partition)) {
-                rules(partition).onStored(PartitionStateNode.decode(partition, node));
+                rules(partition).onStored(state);
             }
         }
 

@@ -5,7 +5,6 @@ import io.moldau.broker.metadata.PartitionMetadata;
 import io.moldau.controller.cluster.Assignment;
 import io.moldau.controller.cluster.PartitionImage;
 import io.moldau.controller.store.MemoryTree;
-import io.moldau.controller.store.PartitionStateNode;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.TopicNode;
 import io.moldau.protocol.api.TopicPartition;
@@ -27,9 +26,8 @@ public final class MetadataRules {
                     name, tree.read(StorePaths.topic(name), null).orElseThrow().data());
             for (Map.Entry<Integer, Assignment> each : topic.assignments().entrySet()) {
                 TopicPartition id = new TopicPartition(name, each.getKey());
-                Optional<PartitionImage> stored = tree.read(StorePaths.partitionState(name, id.partition()), null)
-                        .map(node -> new PartitionImage(
-                                id.partition(), each.getValue(), PartitionStateNode.decode(id, node)));
+                Optional<PartitionImage> stored = StoredStates.of(tree, id, each::getValue)
+                        .map(state -> new PartitionImage(id.partition(), each.getValue(), state));
                 Optional<PartitionImage> held = Optional.ofNullable(image.partition(name, id.partition()))
                         .map(PartitionMetadata::asImage);
                 if (!stored.equals(held)) {

@@ -1,9 +1,10 @@
 package io.moldau.sim.check;
 
+import io.moldau.controller.cluster.LeaderAndIsr;
+import io.moldau.controller.store.ControllerEpochNode;
 import io.moldau.controller.store.ControllerNode;
 import io.moldau.controller.store.MemoryTree;
 import io.moldau.controller.store.Outcome;
-import io.moldau.controller.store.PartitionStateNode;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.StoredNode;
 import io.moldau.protocol.api.TopicPartition;
@@ -27,7 +28,7 @@ final class StoreRules {
          *
          * @param isNew whether this is the first state of the partition, or of another partition with its name
          */
-        void onState(TopicPartition partition, boolean isNew, StoredNode node);
+        void onState(TopicPartition partition, boolean isNew, LeaderAndIsr state);
 
         /** The topic is marked for deletion: brokers may delete its replicas at any moment. */
         void onDeletion(String topic);
@@ -56,18 +57,20 @@ final class StoreRules {
         zxid = tree.zxid();
         reviewControllerEpoch();
         reviewDeletions();
+        boolean hasFacts = !StoredStates.facts(tree).isEmpty();
         for (String path : tree.paths()) {
             Matcher state = STATE.matcher(path);
             if (state.matches()) {
                 TopicPartition partition = new TopicPartition(state.group(1), Integer.parseInt(state.group(2)));
-                tree.read(path, null).ifPresent(node -> reviewState(path, partition, node));
+                tree.read(path, null).ifPresent(node -> reviewState(path, partition, node, hasFacts));
             }
         }
     }
 
     private void reviewControllerEpoch() {
-        String text = tree.text(StorePaths.CONTROLLER_EPOCH);
-        int now = text == null ? 0 : Integer.parseInt(text);
+        int now = tree.read(StorePaths.CONTROLLER_EPOCH, null)
+                .map(node -> ControllerEpochNode.decode(node.data()))
+                .orElse(0);
         if (now < controllerEpoch) {
             throw Rule.METADATA_RISES.broken(StorePaths.CONTROLLER_EPOCH, now + " after " + controllerEpoch);
         }
@@ -90,15 +93,17 @@ final class StoreRules {
         }
     }
 
-    private void reviewState(String path, TopicPartition partition, StoredNode node) {
-        Version now = new Version(node.czxid(), node.version());
+    private void reviewState(String path, TopicPartition partition, StoredNode node, boolean hasFacts) {
+        int version = hasFacts ? StoredStates.of(tree, partition).orElseThrow().partitionEpoch() : node.version();
+        Version now = new Version(node.czxid(), version);
         Version before = seen.put(path, now);
         if (!now.equals(before)) {
-            int epoch = PartitionStateNode.decode(partition, node).controllerEpoch();
+            LeaderAndIsr state = StoredStates.of(tree, partition).orElseThrow();
+            int epoch = state.controllerEpoch();
             if (epoch > controllerEpoch) {
                 throw Rule.METADATA_RISES.broken(partition, "controller epoch " + epoch + " of " + controllerEpoch);
             }
-            listener.onState(partition, before == null || before.czxid() != now.czxid(), node);
+            listener.onState(partition, before == null || before.czxid() != now.czxid(), state);
         }
     }
 }

@@ -24,7 +24,11 @@ public final class ObeysAnyController extends FrameEditor {
     @Override
     ApiMessage editRequest(String from, String to, ApiMessage request) {
         String latest = world == null ? null : world.zooKeeper().tree().text(StorePaths.CONTROLLER_EPOCH);
-        return latest == null ? request : withEpoch((Record & ApiMessage) request, Integer.parseInt(latest));
+        return latest == null
+                ? request
+                : withEpoch(
+                        (Record & ApiMessage) request,
+                        Integer.parseInt(latest.lines().findFirst().orElseThrow()));
     }
 
     private static <R extends Record & ApiMessage> ApiMessage withEpoch(R request, int epoch) {

@@ -4,11 +4,13 @@ import io.moldau.admin.TopicDescription;
 import io.moldau.cli.diagnosis.ZooKeeperNodes;
 import io.moldau.cli.diagnosis.ZooKeeperReader;
 import io.moldau.config.BrokerConfig;
+import io.moldau.config.Feature;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.store.AclNode;
 import io.moldau.controller.store.BrokerNode;
 import io.moldau.controller.store.ClusterIdNode;
 import io.moldau.controller.store.ConfigNode;
+import io.moldau.controller.store.ControllerEpochNode;
 import io.moldau.controller.store.ControllerNode;
 import io.moldau.controller.store.MalformedNodeException;
 import io.moldau.controller.store.MigrationNode;
@@ -207,6 +209,17 @@ record StoreChecks(Subject subject, Report report) {
     }
 
     private void pendingWork(ZooKeeperNodes nodes, long nowMs) {
+        if (subject.decoded(StorePaths.CONTROLLER_EPOCH, ControllerEpochNode::facts)
+                .filter(facts -> !facts.isEmpty())
+                .isPresent()) {
+            report.obstacle(
+                    "pending_facts",
+                    "the partitions' states in ZooKeeper lack a broker's death or return, which "
+                            + StorePaths.CONTROLLER_EPOCH + " holds",
+                    "no Kafka broker can become the controller; if you edit that node, one may elect a replica that lacks records",
+                    "let a Moldau broker run for a few seconds, and run moldau feature lower "
+                            + Feature.PARTITIONS.name());
+        }
         List<String> deletions = nodes.children(StorePaths.DELETE_TOPICS);
         if (!deletions.isEmpty()) {
             report.warning(

@@ -65,6 +65,7 @@ final class ContainerSettings {
         settings.remove(PROTOCOLS);
         settings.putIfAbsent(Feature.GROUPS.key(), mayAssign ? "1" : "0");
         settings.putIfAbsent(Feature.SHARE.key(), "1");
+        settings.putIfAbsent(Feature.PARTITIONS.key(), "1");
         settings.putIfAbsent(Feature.TRANSACTIONS.key(), "2");
         // KRaft generates no ids, so it reserves none.
         settings.putIfAbsent("node.id", "1");

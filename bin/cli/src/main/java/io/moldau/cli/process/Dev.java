@@ -222,6 +222,7 @@ public final class Dev implements Callable<Integer> {
         properties.setProperty(TopicCreationConfig.GROW, "true");
         properties.setProperty(Feature.GROUPS.key(), "1");
         properties.setProperty(Feature.SHARE.key(), "1");
+        properties.setProperty(Feature.PARTITIONS.key(), "1");
         properties.setProperty("default.replication.factor", replicas);
         properties.setProperty("offsets.topic.replication.factor", replicas);
         properties.setProperty("transaction.state.log.replication.factor", replicas);

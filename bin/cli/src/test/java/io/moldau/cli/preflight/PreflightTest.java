@@ -213,6 +213,13 @@ class PreflightTest {
     }
 
     @Test
+    void factsThatTheStatesLackAreAnObstacle() throws Exception {
+        node("/controller_epoch", "1\n{\"version\":1,\"controller_epoch\":1,\"dead\":[2],\"stopping\":[]}");
+
+        assertThat(checks(report(BACK), "obstacles")).contains("pending_facts");
+    }
+
+    @Test
     void cruiseControlsReporterIsBuiltInAndOnlyKafkaNeedsItsJar() throws IOException {
         add("metric.reporters=" + ReporterConfig.CRUISE_CONTROL);
 

@@ -95,6 +95,7 @@ public final class Broker {
                 partitions,
                 logs.replicas(),
                 storeMetrics,
+                features,
                 TieringRules.of(features, ports.parts().remoteRecords(context)));
         replication.reportTo(control);
         this.listeners = new LiveListeners(

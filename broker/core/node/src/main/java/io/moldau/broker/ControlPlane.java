@@ -31,6 +31,7 @@ import io.moldau.broker.control.LocalChannel;
 import io.moldau.broker.control.MembershipAlarms;
 import io.moldau.broker.control.ProducerIdRequests;
 import io.moldau.broker.coordinator.topics.InternalTopics;
+import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.metadata.HeldTopics;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MissedDeletions;
@@ -45,6 +46,7 @@ import io.moldau.broker.partition.Replicas;
 import io.moldau.broker.plugin.Plugin;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.ControlConfig;
+import io.moldau.config.Feature;
 import io.moldau.config.InterBrokerProtocol;
 import io.moldau.config.TopicCreationConfig;
 import io.moldau.controller.active.Controller;
@@ -105,6 +107,7 @@ public final class ControlPlane implements Part {
             Partitions partitions,
             Replicas replicas,
             StoreMetrics storeMetrics,
+            FeatureLevels features,
             TieringRules tiering) {
         this.tiering = tiering;
         int id = broker.id();
@@ -144,7 +147,10 @@ public final class ControlPlane implements Part {
                         ports.alarms(),
                         this::kafkaHasNoId,
                         ports.parts().hasBucket(),
-                        new HeldTopics(metadata)),
+                        new HeldTopics(metadata),
+                        () -> features.inForce().level(Feature.PARTITIONS) > 0
+                                ? config.settings().getInt("moldau.controller.fact.min.partitions")
+                                : 0),
                 config.topicCreation().deletable(),
                 hangs);
         this.alterPartition = new AlterPartitionHandler(controller);

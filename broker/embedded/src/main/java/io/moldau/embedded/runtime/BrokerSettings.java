@@ -57,6 +57,7 @@ final class BrokerSettings {
         shared.put(TopicCreationConfig.GROW, "true");
         shared.put(Feature.GROUPS.key(), "1");
         shared.put(Feature.SHARE.key(), "1");
+        shared.put(Feature.PARTITIONS.key(), "1");
         shared.put("replica.lag.time.max.ms", "10000");
         shared.put("log.index.size.max.bytes", "1048576");
         shared.put("log.cleaner.dedupe.buffer.size", "4194304");

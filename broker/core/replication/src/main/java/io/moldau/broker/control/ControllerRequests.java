@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -205,6 +206,10 @@ public final class ControllerRequests {
             replicas.deleteStrays(request, brokerId, () -> {
                 if (request.wantsDigest()) {
                     nameDigest(respond);
+                } else if (!request.fact().isEmpty()) {
+                    DerivedRequests.of(request, metadata.image(), brokerId)
+                            .ifPresentOrElse(
+                                    derived -> apply(derived, version, respond), () -> respond.accept(response));
                 } else {
                     respond.accept(response);
                 }
@@ -212,6 +217,29 @@ public final class ControllerRequests {
         } else {
             respond.accept(response);
         }
+    }
+
+    /** After any error the controller sends its own requests, whose answers tell it of the error. */
+    private void apply(DerivedRequests derived, int version, Consumer<ApiMessage> respond) {
+        Consumer<ApiMessage> confirm = updated -> respond.accept(
+                UpdateMetadataResponse.builder().hasDerived(!hasError(updated)).build());
+        if (derived.roles().topicStates().isEmpty()) {
+            attempt(derived.metadata(), version, confirm);
+            return;
+        }
+        lead(derived.roles(), taken -> {
+            if (hasError(taken)) {
+                confirm.accept(taken);
+            } else {
+                attempt(derived.metadata(), version, confirm);
+            }
+        });
+    }
+
+    private static boolean hasError(ApiMessage response) {
+        IntStream.Builder errors = IntStream.builder();
+        response.errorCodes(errors);
+        return errors.build().anyMatch(error -> error != ErrorCode.NONE.code());
     }
 
     /** A response without a digest asks for the whole state. */

@@ -4,8 +4,10 @@ import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.Role;
 import io.moldau.controller.active.HangWatch;
+import io.moldau.controller.cluster.BrokerFact;
 import io.moldau.controller.cluster.LeaderAndIsr;
 import io.moldau.controller.store.BulkRead;
+import io.moldau.controller.store.ControllerEpochNode;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.PartitionStateNode;
@@ -17,6 +19,7 @@ import io.moldau.protocol.runtime.Gather;
 import io.moldau.protocol.runtime.Loop;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Compares the partitions that this broker leads with their states in the metadata store. On the controller loop. */
@@ -66,12 +69,23 @@ public final class LeadershipCheck implements HangWatch.Roles {
                 done.accept(synced.map(none -> false));
                 return;
             }
+            // The facts first: one that is gone by then has reached the states.
             BulkRead.nodes(
                     store,
-                    led.stream().map(Led::path).toList(),
-                    read -> done.accept(read.map(nodes ->
-                            led.stream().noneMatch(each -> isReplaced(each, nodes.get(each.path()))))));
+                    Stream.concat(
+                                    Stream.of(StorePaths.CONTROLLER_EPOCH),
+                                    led.stream().map(Led::path))
+                            .toList(),
+                    read -> done.accept(read.map(nodes -> !countsAsDead(nodes.get(StorePaths.CONTROLLER_EPOCH))
+                            && led.stream().noneMatch(each -> isReplaced(each, nodes.get(each.path()))))));
         });
+    }
+
+    private boolean countsAsDead(@Nullable StoredNode epoch) {
+        return epoch != null
+                && ControllerEpochNode.facts(epoch.data()).stream()
+                        .anyMatch(fact -> fact instanceof BrokerFact.Death death
+                                && death.dead().contains(partitions.brokerId()));
     }
 
     private boolean isReplaced(Led led, @Nullable StoredNode node) {

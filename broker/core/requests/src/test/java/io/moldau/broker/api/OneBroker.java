@@ -102,7 +102,8 @@ public final class OneBroker implements BrokerChannel {
                 new Alarms(),
                 topic -> false,
                 false,
-                StandbyTopics.NONE));
+                StandbyTopics.NONE,
+                () -> 0));
         forwarder = new Forwarder(
                 1,
                 LISTENER,
