@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -32,9 +33,15 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
 
@@ -48,6 +55,9 @@ final class QuorumCost {
     private static final int KILLS = Integer.getInteger("moldau.kills", 3);
     private static final List<String> STEPS =
             List.of(System.getProperty("moldau.steps", "write,hang,idle").split(",", -1));
+    private static final Map<String, String> LEVEL =
+            Map.of("moldau.partition.version", System.getProperty("moldau.partition.version", "1"));
+
     private static final int PARTITIONS_PER_TOPIC = 250;
     private static final int TOPICS_PER_POLL = 20;
     private static final short REPLICAS = 3;
@@ -83,7 +93,7 @@ final class QuorumCost {
                 : Stream.of(args)
                         .map(name -> Mode.valueOf(name.toUpperCase(Locale.ROOT)))
                         .toList()) {
-            try (ThreeBrokers brokers = new ThreeBrokers(mode)) {
+            try (ThreeBrokers brokers = new ThreeBrokers(mode, ThreeBrokers.IDS.size(), LEVEL, null)) {
                 new QuorumCost(mode, brokers).run();
             }
         }
@@ -277,6 +287,13 @@ final class QuorumCost {
             print(
                     "%s\tall leaders after %d ms\tout of all ISRs after %d ms\t%s",
                     failure, leadersMs, sinceMs(startNs), victim == quorumLeader ? "it led the quorum" : "");
+            if (STEPS.contains("write")) {
+                writeWithout(victim, survivor);
+                print("%s\tacks=all on every partition after %d ms", failure, sinceMs(startNs));
+                startNs = System.nanoTime();
+                writeWithout(victim, survivor);
+                print("%s\tthe same writes again take %d ms", failure, sinceMs(startNs));
+            }
         }
         if (failure == Failure.BROKER_HANGS) {
             brokers.kill9(victim);
@@ -285,6 +302,39 @@ final class QuorumCost {
         brokers.launch(victim);
         awaitInSync();
         print("back in sync after %d ms", sinceMs(startNs));
+    }
+
+    /** Sends raw requests, because a producer's back-offs and batches would cost more than the failover. */
+    private void writeWithout(int victim, DirectConnection survivor) throws IOException {
+        MetadataResponse metadata = (MetadataResponse) survivor.send(new MetadataRequest.Builder(topics, false));
+        List<CompletableFuture<Void>> writers = ThreeBrokers.IDS.stream()
+                .filter(id -> id != victim)
+                .map(id -> CompletableFuture.runAsync(
+                        () -> await(() -> writeTo(id, metadata)), task -> new Thread(task).start()))
+                .toList();
+        writers.forEach(CompletableFuture::join);
+    }
+
+    /** Returns whether each partition that a broker leads has taken a record. */
+    private boolean writeTo(int leader, MetadataResponse metadata) throws IOException {
+        MemoryRecords record =
+                MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(System.currentTimeMillis(), new byte[1]));
+        var data = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(Limits.HANG_MS);
+        metadata.data()
+                .topics()
+                .forEach(topic -> data.topicData()
+                        .add(new ProduceRequestData.TopicProduceData()
+                                .setName(topic.name())
+                                .setPartitionData(topic.partitions().stream()
+                                        .filter(each -> each.leaderId() == leader)
+                                        .map(each -> new ProduceRequestData.PartitionProduceData()
+                                                .setIndex(each.partitionIndex())
+                                                .setRecords(record))
+                                        .toList())));
+        try (DirectConnection connection = connect(leader)) {
+            return connection.send(ProduceRequest.forCurrentMagic(data)).errorCounts().keySet().stream()
+                    .allMatch(Errors.NONE::equals);
+        }
     }
 
     private DirectConnection connect(int id) throws IOException {
