@@ -198,6 +198,49 @@ class FactStoriesTest {
         assertThat(partitions).noneMatch(id -> world.store().inSync(id).contains(victim));
     }
 
+    @ParameterizedTest(name = "level {0}")
+    @CsvSource({"0", "1"})
+    void aLeftOutTopicKeepsItsLastLiveReplicaInSync(int level) {
+        start(6, false, level);
+        world.operator().createTopic("old", 3, 2, Map.of());
+        world.runUntil(world.operator()::isDone, LIMIT_MS, "the topic");
+        world.runFor(3_000);
+        List<TopicPartition> old = IntStream.range(0, 3)
+                .mapToObj(number -> new TopicPartition("old", number))
+                .toList();
+        String path = StorePaths.topic("old");
+        byte[] assignment = node(path).data();
+        world.dropInvariants(); // they cannot read a malformed node
+        electAfter(StoreOp.set(path, StoreOp.NO_DATA, StoreOp.ANY_VERSION));
+        TopicPartition id = old.stream()
+                .filter(each -> !world.store().inSync(each).contains(controller()))
+                .findFirst()
+                .orElseThrow();
+        int last = standby();
+        world.broker(last % 3 + 1).retire();
+        world.runFor(30_000);
+        world.broker(last).hold();
+        world.runUntil(
+                () -> !StoredStates.of(tree(), partitions.get(0))
+                        .orElseThrow()
+                        .isr()
+                        .contains(last),
+                LIMIT_MS,
+                "the failover");
+
+        electAfter(StoreOp.set(path, assignment, StoreOp.ANY_VERSION));
+        world.broker(last).ensureRunning();
+        world.runFor(30_000);
+
+        assertThat(world.store().inSync(id)).containsExactly(last);
+        assertThat(world.store().leader(id)).isEqualTo(last);
+    }
+
+    private void electAfter(StoreOp edit) {
+        tree().commit(List.of(new StoreOp.Delete(StorePaths.CONTROLLER, StoreOp.ANY_VERSION), edit), 0);
+        world.runFor(10_000);
+    }
+
     @Test
     void aLeaderFindsItsOwnDeathAmongTheFacts() {
         start(6, false, 1);

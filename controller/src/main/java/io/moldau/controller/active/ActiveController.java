@@ -94,7 +94,7 @@ final class ActiveController implements Publisher.Listener {
                 context.clock(),
                 metrics,
                 behind,
-                context.factPartitions(),
+                this::factPartitions,
                 ClusterImage.empty(context.clusterId()),
                 context.publisher(),
                 this::onApplied,
@@ -170,10 +170,10 @@ final class ActiveController implements Publisher.Listener {
                         StorePaths.DELETE_TOPICS,
                         reads.then(deleting -> new TopicTakeOver(
                                         context.brokerId(), reads, elected, behind.fence(), context.standby())
-                                .begin(
-                                        brokers,
-                                        decisions::storeDigests,
-                                        topics -> onRead(brokers, deleting, configs, topics))))));
+                                .begin(brokers, decisions::storeDigests, (names, topics) -> {
+                                    topicWatcher.expect(names, topics);
+                                    onRead(brokers, deleting, configs, topics);
+                                })))));
     }
 
     void end() {
@@ -216,7 +216,6 @@ final class ActiveController implements Publisher.Listener {
             List<String> deleting,
             Map<ConfigEntity, Map<String, String>> configs,
             List<StoredTopic> topics) {
-        topicWatcher.expect(topics);
         ControllerElected change = new ControllerElected(context.brokerId(), elected.epoch());
         decisions.submit(
                 ControllerEvent.CONTROLLER_CHANGE,
@@ -387,7 +386,7 @@ final class ActiveController implements Publisher.Listener {
         decisions.submit(
                 ControllerEvent.LEADER_ELECTION,
                 event,
-                image -> context.factPartitions().getAsInt() > 0
+                image -> factPartitions() > 0
                         ? BrokerChange.removeGone(image, suspects.without(registered.apply(image)))
                         : BrokerChange.replaceLeaders(image, suspects.without(registered.apply(image))),
                 (image, anyGone) -> BrokerChange.decide(image, suspects.without(registered.apply(image)), anyGone),
@@ -401,6 +400,11 @@ final class ActiveController implements Publisher.Listener {
                     compareLogs();
                     done.run();
                 }));
+    }
+
+    /** A successor would apply a fact to a left-out topic too, whose ISRs still name the brokers that died earlier. */
+    private int factPartitions() {
+        return topicWatcher.hasUnusableNodes() ? 0 : context.factPartitions().getAsInt();
     }
 
     private void onTopicsAdopted() {

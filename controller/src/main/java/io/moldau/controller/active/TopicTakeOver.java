@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,16 +43,22 @@ final class TopicTakeOver {
     /**
      * @param brokers the registered ones
      * @param onWritable runs if this epoch can store its digests
-     * @param done receives all topics, unless a read fails and so ends the epoch
+     * @param done receives all names and the topics that are well formed, unless a read fails and so ends the epoch
      */
-    void begin(Map<Integer, BrokerRegistration> brokers, Runnable onWritable, Consumer<List<StoredTopic>> done) {
+    void begin(
+            Map<Integer, BrokerRegistration> brokers,
+            Runnable onWritable,
+            BiConsumer<List<String>, List<StoredTopic>> done) {
         reads.store().read(DigestNode.PATH, reads.lifetime().bind((Outcome<Optional<StoredNode>> read) -> {
             Optional<StoredNode> node = read.isDone() ? read.value() : Optional.empty();
             Optional<TopicDigest> stored = node.flatMap(found -> DigestNode.decode(found.data()))
                     .filter(last -> holds(last, brokers))
                     .map(DigestNode::topics);
             replaceNode(node.isPresent() || !read.isDone(), onWritable);
-            reads.store().children(StorePaths.TOPICS, reads.then(names -> collect(names, stored, done)));
+            reads.store()
+                    .children(
+                            StorePaths.TOPICS,
+                            reads.then(names -> collect(names, stored, topics -> done.accept(names, topics))));
         }));
     }
 

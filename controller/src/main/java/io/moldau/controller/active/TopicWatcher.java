@@ -86,6 +86,9 @@ final class TopicWatcher {
     /** The topics in use that had no id when the epoch began, and that the image still lacks. */
     private final Set<String> leftOut = new HashSet<>();
 
+    /** The same for the topics that had a malformed node. */
+    private final Set<String> malformed = new HashSet<>();
+
     /** The topics with which the epoch began, until their nodes are read: they may come from this broker's image. */
     private final Set<String> unread = new HashSet<>();
 
@@ -109,12 +112,17 @@ final class TopicWatcher {
     }
 
     /** Notes the topics with which the epoch begins, and those that its first decisions leave out. */
-    void expect(List<StoredTopic> stored) {
+    void expect(List<String> names, List<StoredTopic> stored) {
         stored.forEach(topic -> unread.add(topic.name()));
+        names.stream().filter(name -> !unread.contains(name)).forEach(malformed::add);
         stored.stream()
                 .filter(StoredTopic::mayHaveLostId)
                 .map(StoredTopic::name)
                 .forEach(leftOut::add);
+    }
+
+    boolean hasUnusableNodes() {
+        return !leftOut.isEmpty() || !malformed.isEmpty() || !defects.isEmpty();
     }
 
     Set<String> leftOut() {
@@ -138,6 +146,7 @@ final class TopicWatcher {
     /** Clears the alarms of the topics that were deleted. */
     void advance(ClusterImage image) {
         leftOut.removeIf(name -> image.topic(name) != null);
+        malformed.removeIf(name -> image.topic(name) != null);
         if (defects.entrySet()
                 .removeIf(defect -> defect.getValue() == Defect.DELETED && image.topic(defect.getKey()) == null)) {
             report();
@@ -181,6 +190,7 @@ final class TopicWatcher {
             ClusterImage image = decisions.image();
             if (node.isEmpty()) {
                 leftOut.remove(name);
+                malformed.remove(name);
             }
             if (node.isPresent()) {
                 watchNodes(List.of(name));
