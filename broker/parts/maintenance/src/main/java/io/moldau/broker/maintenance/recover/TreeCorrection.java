@@ -1,7 +1,9 @@
 package io.moldau.broker.maintenance.recover;
 
 import io.moldau.config.BrokerConfig;
+import io.moldau.controller.cluster.BrokerFact;
 import io.moldau.controller.cluster.ConfigEntity;
+import io.moldau.controller.policy.FactReplay;
 import io.moldau.controller.store.ClusterIdNode;
 import io.moldau.controller.store.ConfigNode;
 import io.moldau.controller.store.ControllerEpochNode;
@@ -92,6 +94,7 @@ public record TreeCorrection(
         StorePaths.PERSISTENT.forEach(draft::ensure);
         draft.put(StorePaths.CLUSTER_ID, ClusterIdNode.encode(clusterId));
         dropRequests(draft);
+        applyDeaths(draft);
         List<Plan.Topic> topics = topics(draft, present, controllerEpoch(draft, present));
         Map<String, Integer> levels = RecoveredLevels.newerThan(draft, inventories);
         witnesses(draft, present);
@@ -143,6 +146,20 @@ public record TreeCorrection(
             throw new RecoveryException("the backup is of cluster " + other + ", but the disks belong to " + id);
         });
         return id;
+    }
+
+    /** The stored ISR decides where no inventory has a log. A backup's states may be later than its returns, so those go. */
+    private static void applyDeaths(Draft draft) {
+        for (BrokerFact fact : Draft.read(
+                        draft.nodes, StorePaths.CONTROLLER_EPOCH, node -> ControllerEpochNode.facts(node.data()))
+                .orElse(List.of())) {
+            if (fact instanceof BrokerFact.Death) {
+                new FactReplay(draft.nodes)
+                        .transactionsOf(fact).stream()
+                                .flatMap(List::stream)
+                                .forEach(write -> draft.put(write.path(), ((StoreOp.SetData) write).data()));
+            }
+        }
     }
 
     /** Either may have been carried out or cancelled since, and the topic created again. */

@@ -7,10 +7,12 @@ import io.moldau.broker.coordinator.group.common.GroupIds;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.TopicConfig;
 import io.moldau.controller.cluster.Assignment;
+import io.moldau.controller.cluster.BrokerFact;
 import io.moldau.controller.cluster.LeaderAndIsr;
 import io.moldau.controller.cluster.LeaderRecoveryState;
 import io.moldau.controller.store.ClusterIdNode;
 import io.moldau.controller.store.ConfigNode;
+import io.moldau.controller.store.ControllerEpochNode;
 import io.moldau.controller.store.PartitionStateNode;
 import io.moldau.controller.store.ProducerIdBlockNode;
 import io.moldau.controller.store.StoreOp;
@@ -160,6 +162,21 @@ class TreeCorrectionTest {
 
         assertThat(replicas(plan, "orders", 1)).containsExactly(1);
         assertThat(plan.missing()).singleElement().asString().contains("1 of 2 expected logs");
+    }
+
+    @Test
+    void anAbsentReplicaWhoseDeathIsOnlyAFactIsOutOfSync() {
+        log(1, "other", 0, 1, 10);
+        topic(store, "orders", OTHER_ID, 4, 2, 3);
+        put(
+                store,
+                StorePaths.CONTROLLER_EPOCH,
+                ControllerEpochNode.encode(1, List.of(new BrokerFact.Death(1, List.of(2), List.of()))));
+
+        Plan plan = recover();
+
+        assertThat(state(plan, "orders", 0).isr()).containsExactly(3);
+        assertThat(node(plan, StorePaths.CONTROLLER_EPOCH).data()).asString().isEqualTo("1");
     }
 
     @Test
