@@ -198,24 +198,50 @@ class FactStoriesTest {
         assertThat(partitions).noneMatch(id -> world.store().inSync(id).contains(victim));
     }
 
+    /** A partition without a replica on the controller, and the write that corrects its topic's node. */
+    private record LeftOut(TopicPartition id, StoreOp correction) {}
+
+    private LeftOut leaveOutATopic() {
+        world.operator().createTopic("old", 3, 2, Map.of());
+        world.runUntil(world.operator()::isDone, LIMIT_MS, "the topic");
+        world.runFor(3_000);
+        String path = StorePaths.topic("old");
+        StoreOp correction = StoreOp.set(path, node(path).data(), StoreOp.ANY_VERSION);
+        world.dropInvariants(); // they cannot read a malformed node
+        electAfter(StoreOp.set(path, StoreOp.NO_DATA, StoreOp.ANY_VERSION));
+        return IntStream.range(0, 3)
+                .mapToObj(number -> new TopicPartition("old", number))
+                .filter(each -> !world.store().inSync(each).contains(controller()))
+                .map(each -> new LeftOut(each, correction))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @ParameterizedTest(name = "level {0}")
+    @CsvSource({"0", "1"})
+    void aLeftOutTopicWaitsForItsOnlyIntactReplica(int level) {
+        start(6, false, level);
+        LeftOut old = leaveOutATopic();
+        int intact = standby();
+        SimNode emptied = world.broker(intact % 3 + 1);
+        emptied.hold();
+        emptied.loseDisk(0);
+        emptied.ensureRunning();
+        world.runFor(30_000);
+        world.broker(intact).hold();
+        world.runFor(30_000);
+
+        electAfter(old.correction());
+
+        assertThat(world.store().leader(old.id())).isNegative();
+        assertThat(world.store().inSync(old.id())).containsExactly(intact);
+    }
+
     @ParameterizedTest(name = "level {0}")
     @CsvSource({"0", "1"})
     void aLeftOutTopicKeepsItsLastLiveReplicaInSync(int level) {
         start(6, false, level);
-        world.operator().createTopic("old", 3, 2, Map.of());
-        world.runUntil(world.operator()::isDone, LIMIT_MS, "the topic");
-        world.runFor(3_000);
-        List<TopicPartition> old = IntStream.range(0, 3)
-                .mapToObj(number -> new TopicPartition("old", number))
-                .toList();
-        String path = StorePaths.topic("old");
-        byte[] assignment = node(path).data();
-        world.dropInvariants(); // they cannot read a malformed node
-        electAfter(StoreOp.set(path, StoreOp.NO_DATA, StoreOp.ANY_VERSION));
-        TopicPartition id = old.stream()
-                .filter(each -> !world.store().inSync(each).contains(controller()))
-                .findFirst()
-                .orElseThrow();
+        LeftOut old = leaveOutATopic();
         int last = standby();
         world.broker(last % 3 + 1).retire();
         world.runFor(30_000);
@@ -228,12 +254,12 @@ class FactStoriesTest {
                 LIMIT_MS,
                 "the failover");
 
-        electAfter(StoreOp.set(path, assignment, StoreOp.ANY_VERSION));
+        electAfter(old.correction());
         world.broker(last).ensureRunning();
         world.runFor(30_000);
 
-        assertThat(world.store().inSync(id)).containsExactly(last);
-        assertThat(world.store().leader(id)).isEqualTo(last);
+        assertThat(world.store().inSync(old.id())).containsExactly(last);
+        assertThat(world.store().leader(old.id())).isEqualTo(last);
     }
 
     private void electAfter(StoreOp edit) {

@@ -12,12 +12,19 @@ import io.moldau.controller.membership.BrokerLifecycle;
 import io.moldau.controller.membership.BrokerRegistrar;
 import io.moldau.controller.store.BrokerNode;
 import io.moldau.controller.store.Outcome;
+import io.moldau.controller.store.PartitionStateNode;
 import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StorePaths;
+import io.moldau.controller.store.StoreTree;
+import io.moldau.controller.store.StoredNode;
 import io.moldau.protocol.runtime.Alarm;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * This broker's registration in the cluster, which each session with the metadata store renews. On the controller loop.
@@ -26,6 +33,9 @@ final class Registration {
 
     /** How long, beyond the session timeout, the registration of another process may take to expire. */
     private static final int GRACE_MS = 2_000;
+
+    private static final int IMAGE_TIMEOUT_MS = 10_000;
+    private static final int RETRY_MS = 1_000;
 
     private static final String OLD_CONTROLLER = "controller-too-old";
 
@@ -37,6 +47,9 @@ final class Registration {
 
     /** Whether the registration still names lost writes or a kill. */
     private boolean namesLastRun;
+
+    /** Whether the cluster may have had topics before this broker registered. */
+    private boolean hadTopics;
 
     private Consumer<List<Endpoint>> advertise = endpoints -> {};
 
@@ -69,7 +82,7 @@ final class Registration {
             if (image.isLive(brokerId)) {
                 live.complete(null);
                 if (namesLastRun) {
-                    ifControllerHasTopics(logs, image, () -> {
+                    Runnable clear = () -> {
                         if (namesLastRun) {
                             namesLastRun = false;
                             registrar.clearLastRun();
@@ -77,12 +90,15 @@ final class Registration {
                                 logs.clearLostWrites();
                             }
                         }
-                    });
+                    };
+                    ifControllerHasTopics(
+                            logs, image, node.lostWrites() && hadTopics ? () -> ifOutOfUnknownIsrs(clear) : clear);
                 }
             }
         });
         ports.store().children(StorePaths.TOPICS, topics -> {
             boolean none = topics.isDone() ? topics.value().isEmpty() : topics.failedWith(StoreError.NO_NODE);
+            hadTopics = !none;
             if (!none) {
                 metadata.expectTopics();
             }
@@ -108,6 +124,42 @@ final class Registration {
                 action.run();
             }
         });
+    }
+
+    /** No log names a left-out topic whose log is lost, so this looks at all topics that the image lacks. */
+    private void ifOutOfUnknownIsrs(Runnable action) {
+        metadata.awaitComplete(
+                IMAGE_TIMEOUT_MS,
+                () -> ports.store().children(StorePaths.TOPICS, orRetry(action, names -> {
+                    List<String> unknown = names.stream()
+                            .filter(name -> metadata.image().topic(name) == null)
+                            .flatMap(name -> Stream.of(StorePaths.topic(name), StorePaths.deletion(name)))
+                            .toList();
+                    StoreTree.read(ports.store(), unknown, Set.of(), orRetry(action, nodes -> {
+                        if (nodes.keySet().stream().noneMatch(path -> countsAsInSync(nodes, path))) {
+                            action.run();
+                        }
+                    }));
+                })));
+    }
+
+    private <T> Consumer<Outcome<T>> orRetry(Runnable action, Consumer<T> next) {
+        return read -> {
+            if (read.isDone()) {
+                next.accept(read.value());
+            } else if (namesLastRun) {
+                ports.controllerLoop().schedule(RETRY_MS, () -> ifOutOfUnknownIsrs(action));
+            }
+        };
+    }
+
+    private boolean countsAsInSync(Map<String, StoredNode> nodes, String path) {
+        return StorePaths.partitionOfState(path)
+                .filter(id -> !nodes.containsKey(StorePaths.deletion(id.topic())))
+                .map(id -> Outcome.done(Objects.requireNonNull(nodes.get(path)))
+                        .map(state -> PartitionStateNode.decode(id, state)))
+                .filter(state -> state.isDone() && state.value().isr().contains(brokerId))
+                .isPresent();
     }
 
     /** Only a registered broker learns the controller's protocol. One that serves clients already keeps running. */
