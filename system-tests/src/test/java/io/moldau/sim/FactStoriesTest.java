@@ -3,6 +3,7 @@ package io.moldau.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.admin.SimAdmin;
 import io.moldau.broker.control.LeadershipCheck;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.controller.cluster.BrokerFact;
@@ -51,6 +52,7 @@ class FactStoriesTest {
         settings.put("moldau.partition.version", Integer.toString(level));
         settings.put("moldau.controller.fact.min.partitions", "1");
         settings.put("auto.leader.rebalance.enable", "false");
+        settings.put("controlled.shutdown.enable", "false");
         world = new World(Long.getLong("sim.seed", 1));
         world.addBrokers(3, settings);
         world.operator().createTopic(TOPIC, count, 3, Map.of());
@@ -149,6 +151,33 @@ class FactStoriesTest {
 
         assertThatThrownBy(this::epochForKafka).isInstanceOf(NumberFormatException.class);
         awaitStates();
+        assertThat(epochForKafka()).isOne();
+    }
+
+    @Test
+    void aCleanStopOfTheLastBrokerLeavesNoFact() {
+        start(6, false, 1);
+        SimNode last = world.broker(controller());
+        kill(standby());
+        kill(standby() % 3 + 1);
+
+        last.stop();
+        world.runUntil(() -> !last.isRunning(), LIMIT_MS, "the stop");
+
+        assertThat(epochForKafka()).isOne();
+    }
+
+    @Test
+    void aLowerLevelHasTheStatesWrittenAtOnce() {
+        start(6, false, 1);
+        kill(standby());
+
+        SimAdmin.of(world, method -> {})
+                .features()
+                .lower("partition.version", 0, false)
+                .join();
+        world.runFor(500);
+
         assertThat(epochForKafka()).isOne();
     }
 

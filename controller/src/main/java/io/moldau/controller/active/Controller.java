@@ -354,6 +354,21 @@ public final class Controller {
         });
     }
 
+    /**
+     * Waits until the stored states lack no fact of this controller. For a broker that stops, and so has turned facts off.
+     *
+     * @param done runs on the loop, also if the epoch ends first; any thread may call
+     */
+    public void whenStatesAreWritten(Runnable done) {
+        context.loop().run(() -> {
+            if (active == null) {
+                done.run();
+            } else {
+                active.decisions().whenWritten(done);
+            }
+        });
+    }
+
     private <R> void submit(
             ControllerEvent kind,
             String name,

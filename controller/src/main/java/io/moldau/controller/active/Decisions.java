@@ -84,6 +84,8 @@ final class Decisions {
 
     private long dueFacts;
 
+    private Runnable onWritten = () -> {};
+
     private boolean deciding;
     private boolean ended;
 
@@ -245,6 +247,7 @@ final class Decisions {
             List<Event<?>> abandoned = new ArrayList<>(queue);
             queue.clear();
             abandoned.forEach(Event::abandon);
+            reportWritten();
         }
     }
 
@@ -259,13 +262,31 @@ final class Decisions {
             decide(queue.remove());
         }
         deciding = false;
-        if (!busy && !ended && !behind.isEmpty() && dueFacts == facts) {
+        if (!busy && behind.isEmpty()) {
+            reportWritten();
+        } else if (!busy && (dueFacts == facts || factPartitions.getAsInt() == 0)) {
             busy = true;
             behind.writeSome(outcome -> onWrittenBehind(outcome, () -> {}, () -> {
                 busy = false;
                 next();
             }));
         }
+    }
+
+    /** Runs {@code done} once, when no fact is left or the epoch has ended. For one caller, once facts are off. */
+    void whenWritten(Runnable done) {
+        if (ended || (behind.isEmpty() && !behind.isWriting())) {
+            done.run();
+        } else {
+            onWritten = done;
+            next();
+        }
+    }
+
+    private void reportWritten() {
+        Runnable waiting = onWritten;
+        onWritten = () -> {};
+        waiting.run();
     }
 
     private void onWrittenBehind(Outcome<Boolean> outcome, Runnable onEnded, Runnable proceed) {

@@ -40,6 +40,8 @@ final class WriteBehind {
     /** Of the node. It rises only with an answer: a version that is merely expected may be that of a successor. */
     private int version;
 
+    private boolean writing;
+
     WriteBehind(MetadataStore store, ElectedEpoch elected) {
         this.store = store;
         this.epoch = elected.epoch();
@@ -51,9 +53,13 @@ final class WriteBehind {
         return new StoreOp.Check(StorePaths.CONTROLLER_EPOCH, version);
     }
 
-    /** Whether the stored states lack nothing. */
+    /** Whether no transaction is left to send. */
     boolean isEmpty() {
         return pending.isEmpty();
+    }
+
+    boolean isWriting() {
+        return writing;
     }
 
     boolean hasRoomFor(BrokerFact fact) {
@@ -118,7 +124,9 @@ final class WriteBehind {
     }
 
     private void commit(StoreOp ofNode, List<StoreOp> others, Consumer<Outcome<Boolean>> done) {
+        writing = true;
         store.commit(Stream.concat(Stream.of(ofNode), others.stream()).toList(), outcome -> {
+            writing = false;
             if (outcome.isDone() && ofNode instanceof StoreOp.SetData) {
                 version++;
             }

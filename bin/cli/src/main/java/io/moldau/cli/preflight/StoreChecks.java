@@ -217,7 +217,7 @@ record StoreChecks(Subject subject, Report report) {
                     "the partitions' states in ZooKeeper lack a broker's death or return, which "
                             + StorePaths.CONTROLLER_EPOCH + " holds",
                     "no Kafka broker can become the controller; if you edit that node, one may elect a replica that lacks records",
-                    "let a Moldau broker run for a few seconds, and run moldau feature lower "
+                    "let a broker of Moldau 0.10.0 or later run for a few seconds, and run moldau feature lower "
                             + Feature.PARTITIONS.name());
         }
         List<String> deletions = nodes.children(StorePaths.DELETE_TOPICS);

@@ -345,7 +345,9 @@ public final class Broker {
         context.stopping().set(true);
         parts.forEach(Part::stop);
         CompletableFuture<Void> handedOver = new CompletableFuture<>();
-        ports.controllerLoop().run(() -> control.handOverLeadership(() -> handedOver.complete(null)));
+        ports.controllerLoop()
+                .run(() -> control.handOverLeadership(
+                        () -> control.controller().whenStatesAreWritten(() -> handedOver.complete(null))));
         if (!config.usesZooKeeper()) {
             quorum.orElseThrow().skipWithoutMajority(handedOver);
         }

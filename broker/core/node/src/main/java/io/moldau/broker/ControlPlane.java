@@ -149,6 +149,7 @@ public final class ControlPlane implements Part {
                         ports.parts().hasBucket(),
                         new HeldTopics(metadata),
                         () -> features.inForce().level(Feature.PARTITIONS) > 0
+                                        && !broker.stopping().get()
                                 ? config.settings().getInt("moldau.controller.fact.min.partitions")
                                 : 0),
                 config.topicCreation().deletable(),
