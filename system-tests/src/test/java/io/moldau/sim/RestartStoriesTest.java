@@ -14,6 +14,7 @@ import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.client.SimWriter;
 import io.moldau.sim.client.SimWriter.Acks;
 import io.moldau.sim.disk.SimDisk;
+import io.moldau.sim.store.Reachability;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,6 +80,25 @@ class RestartStoriesTest {
         node.start();
 
         world.runUntil(() -> !node.disk().exists(ShutdownMarker.BOOT_NAME), 10_000, "the mark of lost writes");
+    }
+
+    @Test
+    void aBrokerWithoutTheStoreCreatesNoLogUntilItHasTheTopicsSettings() {
+        World world = new World(1);
+        world.addBrokers(2, Map.of("zookeeper.session.timeout.ms", "18000"));
+        world.runFor(5_000);
+        SimNode cutOff = world.broker(
+                3 - Objects.requireNonNull(world.broker(1).broker()).image().controllerId());
+        Fault cut = new Fault.StoreCut(cutOff.id(), Reachability.CUT_TO_CLIENT);
+
+        cut.begin(world);
+        world.operator().createTopic(ORDERS.topic(), 1, 2, Map.of("retention.ms", "-1"));
+        world.runFor(14_000);
+
+        assertThat(world.store().hasTopic(ORDERS.topic())).isTrue();
+        assertThat(cutOff.disk().exists("orders-0")).isFalse();
+        cut.end(world);
+        world.runUntil(() -> cutOff.disk().exists("orders-0"), 30_000, "the log");
     }
 
     private static long startOffset(World world) {

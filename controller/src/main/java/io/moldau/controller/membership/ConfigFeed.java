@@ -89,7 +89,7 @@ public final class ConfigFeed implements Feed {
                         .filter(entity -> entity.kind() == ConfigEntity.Kind.TOPICS && !names.contains(entity.name()))
                         .sorted(Comparator.comparing(ConfigEntity::name))
                         .toList()
-                        .forEach(entity -> refresh(entity, () -> {}));
+                        .forEach(entity -> refresh(entity, read -> {}));
             }
         });
     }
@@ -109,7 +109,7 @@ public final class ConfigFeed implements Feed {
     private void repeatReads() {
         List<ConfigEntity> again = List.copyOf(unread);
         unread.clear();
-        again.forEach(entity -> refresh(entity, () -> {}));
+        again.forEach(entity -> refresh(entity, read -> {}));
     }
 
     /**
@@ -119,7 +119,7 @@ public final class ConfigFeed implements Feed {
      * @param done runs when the listener has received them, or they could not be read: then the listener receives them
      *     after the reconnection
      */
-    public void refresh(ConfigEntity entity, Runnable done) {
+    public void refresh(ConfigEntity entity, Consumer<Outcome<Boolean>> done) {
         int reconnectsAtSend = reconnects;
         read(List.of(entity), outcome -> {
             if (!outcome.isDone()) {
@@ -130,7 +130,7 @@ public final class ConfigFeed implements Feed {
                     repeatReads();
                 }
             }
-            done.run();
+            done.accept(outcome);
         });
     }
 

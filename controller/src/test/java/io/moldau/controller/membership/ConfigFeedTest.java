@@ -108,7 +108,7 @@ class ConfigFeedTest extends StoreFixture {
         write(other, StoreOp.create("/config/topics/t", ConfigNode.encode(Map.of("retention.ms", "-1"))));
         store.suspend();
         boolean[] ended = new boolean[1];
-        loop.call(() -> feed.refresh(topic, () -> ended[0] = true));
+        loop.call(() -> feed.refresh(topic, outcome -> ended[0] = true));
         scheduler.runReady();
         assertThat(ended[0]).isTrue();
 
@@ -127,7 +127,7 @@ class ConfigFeedTest extends StoreFixture {
         start(feed);
         write(other, StoreOp.create("/config/topics/t", ConfigNode.encode(Map.of("retention.ms", "-1"))));
         store.suspend();
-        loop.call(() -> feed.refresh(topic, () -> {}));
+        loop.call(() -> feed.refresh(topic, outcome -> {}));
         store.reconnect();
         loop.call(feed::resume);
         assertThat(seen).doesNotContainKey(topic);

@@ -105,7 +105,7 @@ public final class LogGraph implements Part {
         this.replicas = new Replicas(
                 store,
                 partitions,
-                new TopicConfigReads(feed, topics, unconfirmed),
+                new TopicConfigReads(feed, topics, unconfirmed, loop),
                 topics::of,
                 facts,
                 leaders,

@@ -4,10 +4,13 @@ import io.moldau.broker.metadata.TopicConfigs;
 import io.moldau.config.TopicConfig;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.membership.ConfigFeed;
+import io.moldau.controller.store.StoreError;
+import io.moldau.protocol.runtime.Loop;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -18,6 +21,9 @@ import java.util.function.Consumer;
  */
 public final class TopicConfigReads implements BiConsumer<String, Consumer<TopicConfig>> {
 
+    private static final long RETRY_MS = 500;
+
+    private final Loop loop;
     private final ConfigFeed feed;
     private final TopicConfigs configs;
     private final UnconfirmedTopics unconfirmed;
@@ -25,7 +31,8 @@ public final class TopicConfigReads implements BiConsumer<String, Consumer<Topic
     /** The callbacks that wait for the settings of each topic; at most as many as partitions that are being created. */
     private final Map<String, List<Consumer<TopicConfig>>> waiting = new HashMap<>();
 
-    public TopicConfigReads(ConfigFeed feed, TopicConfigs configs, UnconfirmedTopics unconfirmed) {
+    public TopicConfigReads(ConfigFeed feed, TopicConfigs configs, UnconfirmedTopics unconfirmed, Loop loop) {
+        this.loop = loop;
         this.unconfirmed = unconfirmed;
         this.feed = feed;
         this.configs = configs;
@@ -39,14 +46,22 @@ public final class TopicConfigReads implements BiConsumer<String, Consumer<Topic
             return;
         }
         waiting.put(topic, new ArrayList<>(List.of(read)));
-        feed.refresh(
-                ConfigEntity.topic(topic),
-                () -> unconfirmed.holdIfMissing(topic, () -> {
-                    List<Consumer<TopicConfig>> all = waiting.remove(topic);
-                    if (all != null) {
-                        TopicConfig config = configs.of(topic);
-                        all.forEach(one -> one.accept(config));
-                    }
-                }));
+        refresh(topic);
+    }
+
+    /** Waits for the store: the defaults, or the settings of an earlier topic of this name, could delete records. */
+    private void refresh(String topic) {
+        feed.refresh(ConfigEntity.topic(topic), outcome -> {
+            if (outcome.error().filter(StoreError::isConnection).isPresent()) {
+                loop.schedule(RETRY_MS, () -> refresh(topic));
+            } else {
+                unconfirmed.holdIfMissing(topic, () -> answer(topic));
+            }
+        });
+    }
+
+    private void answer(String topic) {
+        TopicConfig config = configs.of(topic);
+        Objects.requireNonNull(waiting.remove(topic)).forEach(one -> one.accept(config));
     }
 }
