@@ -165,7 +165,7 @@ class JobStoriesTest {
         client.start(TOPIC);
         assertThat(client.offsets()).isEqualTo(all);
 
-        // The scan has requested repairs.
+        world.runFor(10_000); // the scan has requested repairs, which must not undo the next damage
         for (int broker = 1; broker <= 3; broker++) {
             damageFirstSegment(broker);
         }

@@ -2,10 +2,12 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.config.Feature;
 import io.moldau.sim.check.CommittedTransactions;
 import io.moldau.sim.client.SimFeatures;
 import io.moldau.sim.client.SimTransactions;
 import io.moldau.sim.plant.RepeatsMarkers;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,7 +58,7 @@ class TransactionStoriesTest {
         world.addBrokers(3, SETTINGS);
         SimTransactions transactions = world.transactions(TOPIC, PARTITIONS).preferringEpochs();
         CommittedTransactions reader = world.committedReader(TOPIC, PARTITIONS);
-        SimFeatures features = world.features();
+        SimFeatures features = world.features(List.of(Feature.TRANSACTIONS));
         world.runUntil(() -> transactions.switches() >= 3, 60_000, "transactions that change their version");
         assertThat(features.changes()).isGreaterThanOrEqualTo(5);
         int last = transactions.count() + 2;

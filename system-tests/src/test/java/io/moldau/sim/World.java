@@ -414,6 +414,10 @@ public final class World {
         List<Feature> changed = Feature.all().stream()
                 .filter(feature -> bucket == null || !feature.equals(Feature.REMOTE))
                 .toList();
+        return features(changed);
+    }
+
+    SimFeatures features(List<Feature> changed) {
         return new SimFeatures(this, new SimProcess("features", timeline, new SimClock(timeline)), changed).start();
     }
 
