@@ -106,6 +106,23 @@ class TierRivalStoriesTest {
     }
 
     @Test
+    void aStartWithinTheBucketsLastSegmentMakesNoStray() {
+        world.invariants().suspend();
+        world.addTieredBrokers(1, Map.of("default.replication.factor", "1", "min.insync.replicas", "1"));
+        world.createTieredTopic(
+                "orders", 1, Map.of("retention.ms", "-1", "local.retention.bytes", "-1", "local.retention.ms", "-1"));
+        write(50);
+        long start = manifest().endOffset() - 1;
+        SimAdmin.of(world, method -> {}).logs().deleteRecords(ORDERS, start).join();
+
+        restart(world.broker(1));
+        world.runFor(10_000);
+
+        assertThat(manifest().startOffset()).isEqualTo(start);
+        assertThat(manifest().setAside()).isEmpty();
+    }
+
+    @Test
     void neitherAFailoverNorARestartNeedsTheBucket() {
         begin(2);
         write(50);

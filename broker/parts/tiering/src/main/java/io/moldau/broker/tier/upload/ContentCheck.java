@@ -3,10 +3,12 @@ package io.moldau.broker.tier.upload;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.moldau.broker.log.Log;
+import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.tier.TieredReplica;
 import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.RemoteSegment;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -50,6 +52,20 @@ final class ContentCheck {
     }
 
     private CompletableFuture<Boolean> isInLog(RemoteSegment segment, long limit) {
-        return segment.endOffset() > limit ? completedFuture(false) : LocalBytes.hasAll(replica, List.of(segment));
+        OffsetRange served = segment.offsets().from(log.localStartOffset());
+        if (segment.endOffset() > Math.min(limit, log.endOffset()) || replica.hasEnded()) {
+            return completedFuture(false);
+        } else if (served.isEmpty() || served.equals(segment.offsets())) {
+            return served.isEmpty() ? completedFuture(true) : LocalBytes.hasAll(replica, List.of(segment));
+        }
+        // The log's start lies within the segment, so only the object's end can be compared.
+        var local = new LocalBytes(replica, served);
+        long from = segment.sizeInBytes() - local.size();
+        return from < 0 || local.size() == 0
+                ? completedFuture(false)
+                : local.whileOpen(local::checksum)
+                        .thenCompose(crc -> replica.objects()
+                                .checksumOf(segment, from, local.size())
+                                .thenApply(OptionalLong.of(crc)::equals));
     }
 }
