@@ -2,6 +2,7 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
 import io.moldau.broker.inspect.rules.datalog.Derived;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.disk.SimDisk;
@@ -24,12 +25,18 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @ExtendWith(QuietLog.class)
 class FalseAlarmsTest {
+    /** A coordinator repeats a removal, and a report shows it, within this time. */
+    private static final long RETRY_MS = 2_000;
+
     /** The reports of the current run. */
     private final Set<List<Derived>> seen = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private final Set<String> alarms = new TreeSet<>();
     /** The true violations at the last report. A restart may end one between a sample and its report. */
     private Set<String> lastStrays = Set.of();
+
+    /** Until when a member may be overdue because its coordinator's log has refused the removal. */
+    private long refusingUntilMs;
 
     private int samples;
 
@@ -53,6 +60,7 @@ class FalseAlarmsTest {
             Simulation simulation = new Simulation(seed).with("moldau.rules.interval.ms", "200");
             seen.clear();
             lastStrays = Set.of();
+            refusingUntilMs = 0;
             watch(simulation.world());
             simulation.run();
         });
@@ -97,6 +105,12 @@ class FalseAlarmsTest {
 
     /** Looks more often than samples can follow each other. */
     private void watch(World world) {
+        long nowMs = world.timeline().nowMs();
+        world.store().inSync().forEach((id, isr) -> {
+            if (id.topic().equals(GroupCoordinatorKind.TOPIC) && isr.size() < Integer.parseInt(SimNode.MIN_ISR)) {
+                refusingUntilMs = nowMs + RETRY_MS;
+            }
+        });
         RuledCluster.reports(world)
                 .filter(report -> !report.relations().isEmpty() && seen.add(report.relations()))
                 .forEach(report -> {
@@ -110,6 +124,8 @@ class FalseAlarmsTest {
                     // These clients commit a counter, whatever the log holds: their violations are real.
                     List<String> violations = RuledCluster.violations(world).stream()
                             .filter(violation -> !violation.startsWith("commit_within_log group_id=clerks"))
+                            .filter(violation ->
+                                    nowMs >= refusingUntilMs || !violation.startsWith("reconciliation_within_timeout"))
                             .toList();
                     Set<String> strays = violations.isEmpty() ? Set.of() : strayDirectories(world);
                     violations.stream()
