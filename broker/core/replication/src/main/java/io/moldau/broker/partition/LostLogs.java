@@ -52,6 +52,9 @@ public final class LostLogs {
     /** The empty logs that have replaced missing ones, and the short ones, until their partitions have a leader. */
     private final Set<TopicPartition> replaced = new HashSet<>();
 
+    /** Those of them that follow a leader, and that no role has shown in the ISR yet. */
+    private final Set<TopicPartition> copying = new HashSet<>();
+
     /** Listed before their partitions have a leader: one from the ISR shows that nothing is lost. */
     private final Set<TopicPartition> presumed = new HashSet<>();
 
@@ -151,20 +154,29 @@ public final class LostLogs {
         isFirstRequest = false;
     }
 
-    /** A replica has taken its role. A follower gets the records again from its leader. */
-    void onRole(Log log, PartitionState state, boolean leads) {
+    /** A replica has taken its role. A follower gets the records again, unless its leader fails before it is in sync. */
+    void onRole(Log log, PartitionState state, int brokerId) {
         int leader = state.leader();
         if (leader >= 0 && presumed.remove(log.partition()) && state.uncleanEpoch() < 0) {
             forget(log.partition());
         }
-        Listing listing = leader >= 0 && replaced.remove(log.partition()) && leads ? lost.get(log.dir()) : null;
+        if (leader < 0) {
+            return;
+        }
+        boolean isInSync = state.isr().contains(brokerId);
+        boolean isLost = replaced.remove(log.partition());
+        if (isLost && !isInSync) {
+            copying.add(log.partition());
+        } else if (isInSync && copying.remove(log.partition())) {
+            isLost |= state.unclean();
+        }
+        Listing listing = isLost && leader == brokerId ? lost.get(log.dir()) : null;
         if (listing != null) {
             if (log.dir().shortLogs().contains(log.partition())) {
                 LOG.warn("{} leads with a log that has lost acknowledged records", log.partition());
             } else {
                 LOG.error(
-                        "{} has lost its log, and no other replica has one: it leads with an empty log",
-                        log.partition());
+                        "{} has lost its log, and no other replica has one: it leads with a new log", log.partition());
             }
             if (listing.partitions.add(log.partition())) {
                 listing.onChange();
@@ -186,6 +198,7 @@ public final class LostLogs {
     void onRemoved(TopicPartition partition) {
         replaced.remove(partition);
         awaited.remove(partition);
+        copying.remove(partition);
     }
 
     /** The topic is deleted, or the replica gets another log. */

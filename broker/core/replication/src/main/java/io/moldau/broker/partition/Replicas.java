@@ -335,8 +335,7 @@ public final class Replicas {
             onLogAhead.run();
         }
         if (error == ErrorCode.NONE) {
-            int leader = change.assigned().state().leader();
-            lostLogs.onRole(change.log(), change.assigned().state(), leader == partitions.brokerId());
+            lostLogs.onRole(change.log(), change.assigned().state(), partitions.brokerId());
         }
         change.done().accept(error);
     }
