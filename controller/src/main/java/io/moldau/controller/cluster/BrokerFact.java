@@ -62,7 +62,7 @@ public sealed interface BrokerFact {
     /**
      * A broker joins ISRs, as their leaders have proposed.
      *
-     * @param partitions their numbers by topic; nobody may change the sets
+     * @param partitions their numbers by topic; callers never change the sets
      */
     record Return(int controllerEpoch, int broker, Map<String, BitSet> partitions) implements BrokerFact {
 

@@ -113,7 +113,7 @@ public final class LostLogs {
         }
     }
 
-    /** The store has refused to put an empty log in the place of a missing one. */
+    /** Notes that the log store refuses an empty log in the place of a missing one. */
     void onRefused(AssignedReplica assigned) {
         if (mayLackLogs && assigned.state().isr().isEmpty()) {
             awaited.put(assigned.partition(), assigned.state().leaderEpoch());
