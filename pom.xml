@@ -4,7 +4,7 @@
 
   <groupId>io.moldau</groupId>
   <artifactId>moldau</artifactId>
-  <version>0.10.0</version>
+  <version>0.11.0</version>
   <packaging>pom</packaging>
   <name>Moldau</name>
   <description>A partitioned, replicated commit-log broker that speaks Apache Kafka's protocol</description>

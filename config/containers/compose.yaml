@@ -1,7 +1,7 @@
 # One broker: localhost:9092 for this machine, kafka:19092 for other containers, the console on http://localhost:9644.
 services:
   kafka:
-    image: moldau:0.10.0
+    image: moldau:0.11.0
     ports:
       - 127.0.0.1:9092:9092
       - 127.0.0.1:9644:9644

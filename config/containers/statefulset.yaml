@@ -41,7 +41,7 @@ spec:
       securityContext: {runAsNonRoot: true, fsGroup: 1000}
       containers:
         - name: broker
-          image: moldau:0.10.0
+          image: moldau:0.11.0
           env:
             - name: KAFKA_NODE_ID
               valueFrom:

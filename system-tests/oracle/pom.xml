@@ -11,7 +11,7 @@
 
   <groupId>io.moldau</groupId>
   <artifactId>moldau-oracle</artifactId>
-  <version>0.10.0</version>
+  <version>0.11.0</version>
   <packaging>pom</packaging>
 
   <dependencies>

@@ -4,7 +4,7 @@ package io.moldau.protocol.api;
 public final class ClientSoftware {
 
     public static final String NAME = "moldau";
-    public static final String VERSION = "0.10.0";
+    public static final String VERSION = "0.11.0";
 
     private ClientSoftware() {}
 }
