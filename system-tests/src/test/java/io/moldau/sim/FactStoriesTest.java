@@ -168,6 +168,22 @@ class FactStoriesTest {
     }
 
     @Test
+    void aCleanStopOfASuccessorWaitsForItsReplay() {
+        start(6, false, 1);
+        SimNode last = world.broker(controller());
+        kill(standby());
+        SimNode successor = world.broker(standby() % 3 + 1);
+        last.hold();
+        world.runUntil(() -> node(StorePaths.CONTROLLER_EPOCH).data()[0] == '2', LIMIT_MS, "the election");
+        world.runFor(3); // the answer of the store
+
+        successor.stop();
+        world.runUntil(() -> !successor.isRunning(), LIMIT_MS, "the stop");
+
+        assertThat(epochForKafka()).isEqualTo(2);
+    }
+
+    @Test
     void aLowerLevelHasTheStatesWrittenAtOnce() {
         start(6, false, 1);
         kill(standby());

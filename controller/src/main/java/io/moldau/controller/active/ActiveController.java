@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -68,6 +69,9 @@ final class ActiveController implements Publisher.Listener {
     private final Optional<HangWatch> hangs;
     private final AddressWatches addresses;
     private boolean ready;
+
+    /** Completes when no earlier controller's fact is left, or the epoch has ended. */
+    private final CompletableFuture<Boolean> inherited = new CompletableFuture<>();
 
     /**
      * @param deletionWaiters requests that wait for a topic's deletion; they survive a renewal of the epoch
@@ -158,7 +162,15 @@ final class ActiveController implements Publisher.Listener {
      */
     void begin(Map<ConfigEntity, Map<String, String>> configs) {
         context.publisher().open(this);
-        behind.inherit(elected.facts(), reads, () -> read(configs));
+        behind.inherit(elected.facts(), reads, () -> {
+            inherited.complete(true);
+            read(configs);
+        });
+    }
+
+    /** See {@link Decisions#whenWritten}, which knows neither the inherited facts nor their writes. */
+    void whenWritten(Runnable done) {
+        var unused = inherited.thenRun(() -> decisions.whenWritten(done));
     }
 
     private void read(Map<ConfigEntity, Map<String, String>> configs) {
@@ -179,6 +191,7 @@ final class ActiveController implements Publisher.Listener {
     void end() {
         lifetime.end();
         decisions.end();
+        inherited.complete(false);
         rollCalls.end();
         topicWatcher.end();
         deletions.end();

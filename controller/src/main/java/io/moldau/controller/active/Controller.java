@@ -364,7 +364,7 @@ public final class Controller {
             if (active == null) {
                 done.run();
             } else {
-                active.decisions().whenWritten(done);
+                active.whenWritten(done);
             }
         });
     }

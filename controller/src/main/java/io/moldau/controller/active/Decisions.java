@@ -452,7 +452,7 @@ final class Decisions {
         digest = decided.digest();
         busy = false;
         if (!decision.changes().isEmpty()) {
-            StateChangeLog.log(image, decision.changes(), metrics::countUncleanElection);
+            StateChangeLog.log(image, decision, fact, metrics::countUncleanElection);
             ClusterImage before = image;
             image = decided.next();
             publisher.publish(before, decided.delta(), image, fact, digest);

@@ -1,5 +1,6 @@
 package io.moldau.controller.active;
 
+import io.moldau.controller.cluster.BrokerFact;
 import io.moldau.controller.cluster.ClusterChange;
 import io.moldau.controller.cluster.ClusterChange.BrokerAppeared;
 import io.moldau.controller.cluster.ClusterChange.BrokerGone;
@@ -15,6 +16,7 @@ import io.moldau.controller.cluster.LeaderAndIsr;
 import io.moldau.controller.cluster.PartitionImage;
 import io.moldau.controller.cluster.StateChanges;
 import io.moldau.controller.cluster.TopicImage;
+import io.moldau.controller.policy.Decision;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,9 @@ final class StateChangeLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(StateChangeLog.class);
     private static final Logger STATE_CHANGES = LoggerFactory.getLogger(StateChanges.LOGGER);
+
+    /** More lines would delay the failover. Replicas in use log their new roles anyway. */
+    private static final int MAX_LINES_OF_A_DEATH = 10_000;
 
     private final ClusterImage before;
 
@@ -47,12 +52,22 @@ final class StateChangeLog {
     }
 
     /**
-     * @param before the image before {@code changes}
+     * @param before the image before the decision
+     * @param fact from which its states follow, or null
      * @param onUncleanElection runs for each partition whose new leader may lack records
      */
-    static void log(ClusterImage before, List<ClusterChange> changes, Runnable onUncleanElection) {
+    static void log(ClusterImage before, Decision<?> decision, @Nullable BrokerFact fact, Runnable onUncleanElection) {
         StateChangeLog log = new StateChangeLog(before, onUncleanElection);
-        changes.forEach(log::log);
+        if (fact instanceof BrokerFact.Death death && decision.ops().size() > MAX_LINES_OF_A_DEATH) {
+            decision.changes().stream().filter(BrokerGone.class::isInstance).forEach(log::log);
+            STATE_CHANGES.info(
+                    "[Controller epoch={}] the death of brokers {} changes {} partitions",
+                    death.controllerEpoch(),
+                    StateChanges.ids(death.dead()),
+                    decision.ops().size());
+        } else {
+            decision.changes().forEach(log::log);
+        }
     }
 
     private void log(ClusterChange change) {

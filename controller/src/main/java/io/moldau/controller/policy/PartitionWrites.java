@@ -63,9 +63,21 @@ final class PartitionWrites {
 
     /** Replaces the leader and ISR, provided that {@code next} has the partition epoch after the stored one. */
     static StoreOp update(String topic, int partition, LeaderAndIsr next) {
-        return StoreOp.set(
-                StorePaths.partitionState(topic, partition),
-                PartitionStateNode.encode(next),
-                next.partitionEpoch() - 1);
+        return new Encoded(next).update(topic, partition);
+    }
+
+    /** A state with the content of its node, for any number of partitions. */
+    static final class Encoded {
+        final LeaderAndIsr state;
+        private final byte[] data;
+
+        Encoded(LeaderAndIsr state) {
+            this.state = state;
+            this.data = PartitionStateNode.encode(state);
+        }
+
+        StoreOp update(String topic, int partition) {
+            return StoreOp.set(StorePaths.partitionState(topic, partition), data, state.partitionEpoch() - 1);
+        }
     }
 }

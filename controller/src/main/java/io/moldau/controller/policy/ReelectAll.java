@@ -9,10 +9,13 @@ import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.cluster.LeaderAndIsr;
 import io.moldau.controller.cluster.PartitionImage;
 import io.moldau.controller.cluster.TopicImage;
+import io.moldau.controller.policy.PartitionWrites.Encoded;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -122,11 +125,14 @@ final class ReelectAll {
             TopicImage topic,
             BiFunction<String, PartitionImage, Optional<LeaderAndIsr>> election) {
         List<PartitionImage> changed = new ArrayList<>();
+        // Most partitions of a topic have one of a few states, and share it and its bytes.
+        Map<LeaderAndIsr, Encoded> states = new HashMap<>();
         for (PartitionImage partition : topic.partitions().values()) {
             Optional<LeaderAndIsr> next = election.apply(topic.name(), partition);
             if (next.isPresent()) {
-                builder.write(PartitionWrites.update(topic.name(), partition.partition(), next.get()));
-                changed.add(partition.with(next.get()));
+                Encoded shared = states.computeIfAbsent(next.get(), Encoded::new);
+                builder.write(shared.update(topic.name(), partition.partition()));
+                changed.add(partition.with(shared.state));
             }
         }
         return changed.isEmpty() ? Optional.empty() : Optional.of(new PartitionsSet(topic.name(), changed, false));

@@ -119,7 +119,7 @@ public final class Publisher {
         }
     }
 
-    /** The ordinary requests follow, for a broker that cannot derive them. This one gets them without the network. */
+    /** The ordinary requests follow, for a broker that cannot derive them. The controller's own broker needs no fact: its requests cross no network. */
     private void sendFact(ClusterImage image, String fact, List<Long> digest, Map<Integer, CatchUp> catchUps) {
         BrokerMessages messages = new BrokerMessages(image, brokerListener);
         for (BrokerRegistration broker : image.brokers().values()) {

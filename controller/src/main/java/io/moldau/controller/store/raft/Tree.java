@@ -34,6 +34,9 @@ final class Tree {
     private static final int NO_VERSION = -1;
     private static final Pattern SEQUENTIAL = Pattern.compile("[01]\\d{9}$");
 
+    /** The children of nearly every second node: those of partitions share this set. */
+    private static final Set<String> ONLY_STATE = Set.of("state");
+
     private final Watches watches;
     /** In the order of creation, so that parents come first. A failed transaction leaves the order alone. */
     private final Map<String, Node> nodes = new LinkedHashMap<>();
@@ -179,7 +182,10 @@ final class Tree {
 
     private void put(String path, Node node) {
         if (nodes.put(path, node) == null) {
-            children.computeIfAbsent(parentOf(path), parent -> new TreeSet<>()).add(nameOf(path));
+            String name = nameOf(path);
+            if (!ONLY_STATE.contains(name) || children.putIfAbsent(parentOf(path), ONLY_STATE) != null) {
+                ownChildren(parentOf(path)).add(name);
+            }
             if (node.stored().ephemeralOwner() != 0) {
                 ephemeral.add(path);
             }
@@ -188,11 +194,18 @@ final class Tree {
         }
     }
 
+    private Set<String> ownChildren(String parent) {
+        return children.compute(
+                parent,
+                (path, names) ->
+                        names instanceof TreeSet ? names : new TreeSet<>(Objects.requireNonNullElse(names, Set.of())));
+    }
+
     private void remove(String path) {
         nodes.remove(path);
         children.remove(path);
         ephemeral.remove(path);
-        Objects.requireNonNull(children.get(parentOf(path))).remove(nameOf(path));
+        ownChildren(parentOf(path)).remove(nameOf(path));
         watches.onData(path);
         watches.onChildren(path);
         watches.onChildren(parentOf(path));
