@@ -8,6 +8,7 @@ import io.moldau.process.DirectConnection;
 import io.moldau.process.Limits;
 import io.moldau.process.ResidentMemory;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,7 +19,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -30,7 +30,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
@@ -56,13 +55,19 @@ final class QuorumCost {
     private static final List<String> STEPS =
             List.of(System.getProperty("moldau.steps", "write,hang,idle").split(",", -1));
     private static final Map<String, String> LEVEL =
-            Map.of("moldau.partition.version", System.getProperty("moldau.partition.version", "1"));
+            Map.of("moldau.partition.version", System.getProperty("moldau.partition.version", "2"));
+
+    /** One in so many partitions gets records. */
+    private static final int USED_EVERY = Integer.getInteger("moldau.used.every", 1);
 
     private static final int PARTITIONS_PER_TOPIC = 250;
     private static final int TOPICS_PER_POLL = 20;
     private static final short REPLICAS = 3;
     /** The rules sample 50,000 partitions once in this time. */
     private static final long IDLE_MS = 20_000;
+
+    /** Replicas rest after 30 s. */
+    private static final long REST_MS = 45_000;
 
     private static final Duration POLL = Duration.ofMillis(10);
     private static final Duration SLOW_POLL = Duration.ofMillis(500);
@@ -116,7 +121,10 @@ final class QuorumCost {
             for (String wanted : PARTITIONS.split(",", -1)) {
                 grow(admin, Integer.parseInt(wanted));
                 if (STEPS.contains("write")) {
-                    writeOnce(settings);
+                    writeOnce();
+                }
+                if (STEPS.contains("idle")) {
+                    idle();
                 }
                 for (int kill = 0; kill < KILLS; kill++) {
                     failOver(admin, Failure.CONTROLLER_KILLED);
@@ -124,9 +132,6 @@ final class QuorumCost {
                 }
                 if (STEPS.contains("hang")) {
                     failOver(admin, Failure.BROKER_HANGS);
-                }
-                if (STEPS.contains("idle")) {
-                    idle();
                 }
             }
         }
@@ -161,25 +166,34 @@ final class QuorumCost {
         print("%d more are created in %d ms", partitions - before, sinceMs(startNs));
     }
 
-    private void writeOnce(Map<String, Object> settings) throws Exception {
-        Map<String, Object> small = new HashMap<>(settings);
-        small.put("batch.size", 128);
+    private void writeOnce() throws IOException {
         long startNs = System.nanoTime();
-        try (var producer = new KafkaProducer<>(small, new ByteArraySerializer(), new ByteArraySerializer())) {
-            for (String topic : topics) {
-                List<Future<RecordMetadata>> sent = producer.partitionsFor(topic).stream()
-                        .map(each -> producer.send(new ProducerRecord<>(topic, each.partition(), null, new byte[1])))
-                        .toList();
-                for (Future<RecordMetadata> each : sent) {
-                    each.get();
-                }
-            }
+        try (DirectConnection broker = connect(0)) {
+            writeWithout(-1, broker);
         }
         print("each has a record after %d ms", sinceMs(startNs));
     }
 
+    private static boolean isUsed(String topic, int partition) {
+        return (Integer.parseInt(topic.substring(topic.indexOf('-') + 1)) * PARTITIONS_PER_TOPIC + partition)
+                        % USED_EVERY
+                == 0;
+    }
+
+    /** The live objects of a JVM, in MB. */
+    private static long liveHeap(long pid) throws IOException {
+        Process histogram = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                        Long.toString(pid),
+                        "GC.class_histogram")
+                .start();
+        String text = new String(histogram.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        Files.writeString(Path.of("target", "heap-" + pid + ".txt"), text);
+        return Long.parseLong(text.substring(text.lastIndexOf(' ') + 1)) >> 20;
+    }
+
     private void idle() throws Exception {
-        TimeUnit.MILLISECONDS.sleep(IDLE_MS);
+        TimeUnit.MILLISECONDS.sleep(REST_MS);
         Map<Integer, Double> before = new HashMap<>();
         for (int id : ThreeBrokers.IDS) {
             before.put(id, CpuTime.secondsOf(List.of(brokers.pid(id))));
@@ -190,8 +204,8 @@ final class QuorumCost {
             double share = (CpuTime.secondsOf(List.of(pid)) - before.getOrDefault(id, 0.0)) * 1e3 / IDLE_MS;
             try (Stream<Path> descriptors = Files.list(Path.of("/proc/" + pid + "/fd"))) {
                 print(
-                        "broker %d\t%d MB resident\t%d descriptors\tidle %.1f %% of a core",
-                        id, ResidentMemory.bytes(pid) >> 20, descriptors.count(), 100 * share);
+                        "broker %d\t%d MB resident\t%d descriptors\tidle %.1f %% of a core\t%d MB of live heap",
+                        id, ResidentMemory.bytes(pid) >> 20, descriptors.count(), 100 * share, liveHeap(pid));
             }
         }
     }
@@ -281,18 +295,25 @@ final class QuorumCost {
             } else {
                 brokers.kill9(victim);
             }
-            awaitAll(survivor, each -> each.leaderId() >= 0 && each.leaderId() != victim);
-            long leadersMs = sinceMs(startNs);
-            awaitAll(survivor, each -> !each.isrNodes().contains(victim));
-            print(
-                    "%s\tall leaders after %d ms\tout of all ISRs after %d ms\t%s",
-                    failure, leadersMs, sinceMs(startNs), victim == quorumLeader ? "it led the quorum" : "");
             if (STEPS.contains("write")) {
+                // The writes check all the other topics.
+                await(() -> allPartitions(
+                        survivor,
+                        topics.subList(topics.size() - 1, topics.size()),
+                        each -> !each.isrNodes().contains(victim)));
+                print("%s\tout of one topic's ISRs after %d ms", failure, sinceMs(startNs));
                 writeWithout(victim, survivor);
                 print("%s\tacks=all on every partition after %d ms", failure, sinceMs(startNs));
                 startNs = System.nanoTime();
                 writeWithout(victim, survivor);
                 print("%s\tthe same writes again take %d ms", failure, sinceMs(startNs));
+            } else {
+                awaitAll(survivor, each -> each.leaderId() >= 0 && each.leaderId() != victim);
+                long leadersMs = sinceMs(startNs);
+                awaitAll(survivor, each -> !each.isrNodes().contains(victim));
+                print(
+                        "%s\tall leaders after %d ms\tout of all ISRs after %d ms\t%s",
+                        failure, leadersMs, sinceMs(startNs), victim == quorumLeader ? "it led the quorum" : "");
             }
         }
         if (failure == Failure.BROKER_HANGS) {
@@ -305,18 +326,29 @@ final class QuorumCost {
     }
 
     /** Sends raw requests, because a producer's back-offs and batches would cost more than the failover. */
-    private void writeWithout(int victim, DirectConnection survivor) throws IOException {
-        MetadataResponse metadata = (MetadataResponse) survivor.send(new MetadataRequest.Builder(topics, false));
-        List<CompletableFuture<Void>> writers = ThreeBrokers.IDS.stream()
-                .filter(id -> id != victim)
-                .map(id -> CompletableFuture.runAsync(
-                        () -> await(() -> writeTo(id, metadata)), task -> new Thread(task).start()))
-                .toList();
-        writers.forEach(CompletableFuture::join);
+    private void writeWithout(int victim, DirectConnection survivor) {
+        for (int from = 0; from < topics.size(); from += TOPICS_PER_POLL) {
+            writeWithout(victim, survivor, topics.subList(from, Math.min(topics.size(), from + TOPICS_PER_POLL)));
+        }
+    }
+
+    private void writeWithout(int victim, DirectConnection survivor, List<String> names) {
+        await(() -> {
+            MetadataResponse metadata = (MetadataResponse) survivor.send(new MetadataRequest.Builder(names, false));
+            List<CompletableFuture<Boolean>> writers = ThreeBrokers.IDS.stream()
+                    .filter(id -> id != victim)
+                    .map(id -> CompletableFuture.supplyAsync(
+                            () -> writeTo(id, metadata), task -> new Thread(task).start()))
+                    .toList();
+            return !writers.stream().map(CompletableFuture::join).toList().contains(false)
+                    && metadata.data().topics().stream()
+                            .flatMap(topic -> topic.partitions().stream())
+                            .allMatch(each -> each.leaderId() >= 0 && each.leaderId() != victim);
+        });
     }
 
     /** Returns whether each partition that a broker leads has taken a record. */
-    private boolean writeTo(int leader, MetadataResponse metadata) throws IOException {
+    private boolean writeTo(int leader, MetadataResponse metadata) {
         MemoryRecords record =
                 MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(System.currentTimeMillis(), new byte[1]));
         var data = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(Limits.HANG_MS);
@@ -326,7 +358,8 @@ final class QuorumCost {
                         .add(new ProduceRequestData.TopicProduceData()
                                 .setName(topic.name())
                                 .setPartitionData(topic.partitions().stream()
-                                        .filter(each -> each.leaderId() == leader)
+                                        .filter(each -> each.leaderId() == leader
+                                                && isUsed(topic.name(), each.partitionIndex()))
                                         .map(each -> new ProduceRequestData.PartitionProduceData()
                                                 .setIndex(each.partitionIndex())
                                                 .setRecords(record))
@@ -334,6 +367,8 @@ final class QuorumCost {
         try (DirectConnection connection = connect(leader)) {
             return connection.send(ProduceRequest.forCurrentMagic(data)).errorCounts().keySet().stream()
                     .allMatch(Errors.NONE::equals);
+        } catch (IOException e) {
+            return false;
         }
     }
 
