@@ -62,6 +62,7 @@ final class Simulation extends Run {
     private final List<SimMember> members = new ArrayList<>();
     private final Consumption consumption = new Consumption(GROUP);
     private @Nullable ChangingTopic changing;
+    private @Nullable QuietTopic quiet;
     private @Nullable SimTransactions transactions;
     private @Nullable SimFeatures features;
     private @Nullable CommittedTransactions committed;
@@ -196,6 +197,9 @@ final class Simulation extends Run {
                 .upTo(variant.largestBytes())
                 .dated(variant.ageMs()));
         readers.add(tiered ? reader().restless().rewinding() : reader().restless());
+        if (world.hasRest()) {
+            quiet = new QuietTopic(world);
+        }
         startActivity();
         writers.add(
                 world.writer(TOPIC, PARTITIONS, seed % 2 == 0 ? Acks.ALL : seed % 4 == 1 ? Acks.LEADER : Acks.NONE));
@@ -351,6 +355,9 @@ final class Simulation extends Run {
         }
         if (changing != null) {
             changing.awaitReader();
+        }
+        if (quiet != null) {
+            quiet.awaitWrites();
         }
         awaitTransactions();
         writers.forEach(SimWriter::finish);

@@ -72,6 +72,9 @@ public final class World {
     /** Partitions of {@code __consumer_offsets}. */
     public static final int OFFSET_PARTITIONS = 2;
 
+    /** In the million seeds from this one on, replicas rest, even in the short pauses of the writers; with {@code -Dsim.rest=true} in all. */
+    static final long FIRST_RESTING_SEED = 1_000_000;
+
     private static final long CREATION_LIMIT_MS = 60_000;
 
     private final long seed;
@@ -268,10 +271,24 @@ public final class World {
     public void addBrokers(int count, Map<String, String> settings) {
         int present = brokers.size();
         for (int id = present + 1; id <= present + count; id++) {
-            SimNode node = new SimNode(this, id, settings);
+            SimNode node = new SimNode(this, id, withRest(settings));
             add(node);
             node.start();
         }
+    }
+
+    boolean hasRest() {
+        return seed / FIRST_RESTING_SEED == 1 || Boolean.getBoolean("sim.rest");
+    }
+
+    private Map<String, String> withRest(Map<String, String> settings) {
+        if (!hasRest()) {
+            return settings;
+        }
+        Map<String, String> all = new TreeMap<>(settings);
+        all.put(Feature.PARTITIONS.key(), "2");
+        all.putIfAbsent("moldau.partition.rest.ms", List.of("20", "80", "400").get(Long.bitCount(seed) % 3));
+        return all;
     }
 
     private void add(SimNode node) {
@@ -413,6 +430,8 @@ public final class World {
         // An operator who has lowered this level can no longer tier a topic again.
         List<Feature> changed = Feature.all().stream()
                 .filter(feature -> bucket == null || !feature.equals(Feature.REMOTE))
+                .map(feature ->
+                        feature.equals(Feature.PARTITIONS) && !hasRest() ? new Feature(feature.name(), 1) : feature)
                 .toList();
         return features(changed);
     }

@@ -33,7 +33,7 @@ public record Feature(String name, int highest) {
     /** Share groups (KIP-932). */
     public static final Feature SHARE = named("share.version").orElseThrow();
 
-    /** The death of a broker, and its return to many ISRs, as one fact. */
+    /** The death of a broker, and its return to many ISRs, as one fact; from level 2 on, replicas at rest. */
     public static final Feature PARTITIONS = named("partition.version").orElseThrow();
 
     /** Tiered storage. */

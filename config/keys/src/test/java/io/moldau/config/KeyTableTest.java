@@ -67,6 +67,7 @@ class KeyTableTest {
                         entry("errors.deadletterqueue.topic.name.prefix", "unknown to Kafka"),
                         entry("moldau.share.version", "unknown to Kafka"),
                         entry("moldau.partition.version", "unknown to Kafka"),
+                        entry("moldau.partition.rest.ms", "unknown to Kafka"),
                         entry("moldau.controller.fact.min.partitions", "unknown to Kafka"),
                         entry("moldau.internal.topics.grow", "unknown to Kafka"),
                         entry("cordoned.log.dirs", "unknown to Kafka"),

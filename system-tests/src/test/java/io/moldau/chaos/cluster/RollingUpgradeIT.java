@@ -68,7 +68,12 @@ class RollingUpgradeIT {
                 for (int id : cluster.ids()) {
                     cluster.broker(id).stop();
                     awaitProgress(clients);
-                    cluster.broker(id).withRelease(null).start();
+                    // The level comes into force with the last broker; each of the others presumes it during its start.
+                    cluster.broker(id)
+                            .withRelease(null)
+                            .with("moldau.partition.version", "2")
+                            .with("moldau.partition.rest.ms", "200")
+                            .start();
                     topics.forEach(topic -> view.awaitInSync(topic, BROKERS));
                     view.electPreferred(partitions(view, topics));
                     awaitProgress(clients);

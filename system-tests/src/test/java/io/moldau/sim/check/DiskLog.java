@@ -1,6 +1,7 @@
 package io.moldau.sim.check;
 
 import io.moldau.broker.log.Log;
+import io.moldau.broker.log.RestingCopy;
 import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.config.TopicTiering;
 import io.moldau.protocol.record.LogRecord;
@@ -36,7 +37,7 @@ final class DiskLog implements ReplicaLog {
 
     @Override
     public boolean awaitsStart() {
-        return !log.head().isSettled() && TopicTiering.of(log.config()).enabled();
+        return TopicTiering.of(log.config()).enabled() && !log.head().isSettled();
     }
 
     @Override
@@ -87,15 +88,17 @@ final class DiskLog implements ReplicaLog {
 
     /** Stops at the end of the log: the caller notices missing batches. */
     private void forEach(long fromOffset, long endOffset, Consumer<RecordBatch> action) {
-        long next = fromOffset;
-        long before = -1;
-        while (next < endOffset && next != before) {
-            before = next;
-            next = forEachOfChunk(next, endOffset, action);
-        }
+        RestingCopy.read(log, readable -> {
+            long next = fromOffset;
+            long before = -1;
+            while (next < endOffset && next != before) {
+                before = next;
+                next = forEachOfChunk(readable, next, endOffset, action);
+            }
+        });
     }
 
-    private long forEachOfChunk(long fromOffset, long endOffset, Consumer<RecordBatch> action) {
+    private static long forEachOfChunk(Log log, long fromOffset, long endOffset, Consumer<RecordBatch> action) {
         long next = fromOffset;
         try (LogSlice slice = log.read(fromOffset, CHUNK_BYTES, endOffset, true)) {
             ByteBuffer bytes = ByteBuffer.allocate(slice.sizeInBytes());

@@ -303,7 +303,9 @@ public final class Invariants {
             if (suspended.contains(partition.id())) {
                 return;
             }
-            List<OffsetRange> damaged = partition.log().integrity().quarantine().damaged();
+            List<OffsetRange> damaged = partition.isResting()
+                    ? List.of()
+                    : partition.log().integrity().quarantine().damaged();
             if (!damaged.isEmpty()) {
                 if (mayBeDamaged.contains(partition.id())) {
                     suspend(partition.id());

@@ -148,6 +148,12 @@ public final class SimWriter {
         return this;
     }
 
+    /** Writes so seldom from now on that replicas rest in between. */
+    public SimWriter seldom() {
+        maxPauseMs = 40 * MAX_PAUSE_MS;
+        return this;
+    }
+
     /** Leaves the writes out of the history: the topic may be deleted. */
     public SimWriter unchecked() {
         checked = false;

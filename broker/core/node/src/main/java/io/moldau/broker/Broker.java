@@ -90,6 +90,7 @@ public final class Broker {
                 context.metadata(),
                 context.configs().broker(),
                 ports.parts().hasBucket());
+        RestSwitch.install(context, features, logs.store(), partitions);
         this.control = new ControlPlane(
                 context,
                 partitions,

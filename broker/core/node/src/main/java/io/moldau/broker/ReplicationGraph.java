@@ -91,6 +91,11 @@ public final class ReplicationGraph implements Part {
             }
 
             @Override
+            public boolean needs(Partition partition) {
+                return observers.getOrDefault(loop, RoleObserver.NONE).needs(partition);
+            }
+
+            @Override
             public boolean hasBucket() {
                 return observers.getOrDefault(loop, RoleObserver.NONE).hasBucket();
             }

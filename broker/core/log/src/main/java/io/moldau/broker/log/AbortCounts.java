@@ -4,6 +4,8 @@ import io.moldau.broker.log.checkpoint.AbortCountsFile;
 import io.moldau.broker.log.checkpoint.AbortCountsFile.Count;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.directory.LogContext;
+import io.moldau.broker.log.disk.Packer;
+import io.moldau.broker.log.disk.Unpacker;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentList;
 import io.moldau.broker.log.segment.TransactionIndex;
@@ -29,6 +31,11 @@ final class AbortCounts {
     private final LogContext context;
     private boolean exists;
     private List<Count> stored = List.of();
+
+    /** Of a log without the file. */
+    AbortCounts(LogContext context) {
+        this.context = context;
+    }
 
     /** Reads the file, if it is among the files of the partition. Blocks. */
     AbortCounts(LogContext context, Set<String> files) throws IOException {
@@ -91,5 +98,19 @@ final class AbortCounts {
             exists = true;
             stored = counts;
         }
+    }
+
+    void pack(Packer out) {
+        out.put(exists);
+        out.putAll(stored, count -> {
+            out.put(count.baseOffset());
+            out.put(count.segmentBytes());
+            out.put(count.entries());
+        });
+    }
+
+    void unpack(Unpacker in) {
+        exists = in.nextFlag();
+        stored = in.nextAll(() -> new Count(in.nextLong(), in.nextInt(), in.nextLong()));
     }
 }

@@ -3,6 +3,9 @@ package io.moldau.broker.log;
 import io.moldau.broker.log.checkpoint.EpochStart;
 import io.moldau.broker.log.checkpoint.LeaderEpochFile;
 import io.moldau.broker.log.directory.LogContext;
+import io.moldau.broker.log.directory.LogDir;
+import io.moldau.broker.log.disk.Packer;
+import io.moldau.broker.log.disk.Unpacker;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +22,8 @@ import java.util.function.Consumer;
  *       thousand partitions that change leaders together write nothing.
  *   <li>With its first record an epoch is written, but not forced. The file survives a kill; after a machine crash,
  *       everything from the recovery point on is read again, and each batch names its epoch.
+ *   <li>If the directory {@link LogDir#defersEpochs defers epochs}, one that merely extends the file waits for the next
+ *       flush. A start after a kill reads it from the batches too.
  *   <li>The recovery point passes the start of an epoch only once the file is forced: {@link #sync}.
  *   <li>The removal of epochs by a truncation is forced at once: no later read of the log would repeat it.
  * </ul>
@@ -42,6 +47,9 @@ final class EpochLog {
     private boolean writing;
     private boolean kept = true;
 
+    /** The file has no later epoch. */
+    private int storedEpoch;
+
     /** Callbacks that receive whether the file was forced. At most one flush waits here. */
     private List<Consumer<Boolean>> syncCallbacks = new ArrayList<>();
 
@@ -53,6 +61,7 @@ final class EpochLog {
         this.context = context;
         this.epochs = epochs;
         this.dirty = changed;
+        this.storedEpoch = changed ? Integer.MAX_VALUE : epochs.latestEpoch();
         this.unforced = changed || !durable;
     }
 
@@ -111,7 +120,12 @@ final class EpochLog {
             latestEpochIsEmpty = false;
             dirty = true;
             unforced = true;
-            write();
+            if (!context.dir().defersEpochs()
+                    || storedEpoch == LeaderEpochs.NO_EPOCH
+                    || epoch <= storedEpoch
+                    || writing) {
+                write();
+            }
         }
     }
 
@@ -119,7 +133,7 @@ final class EpochLog {
      * Called after a method of {@link #epochs()} that may remove entries; {@code changed} is what that method returned.
      */
     void truncated(boolean changed) {
-        if (changed) {
+        if (changed && context.hasDirectory()) {
             dirty = true;
             unforced = true;
             forceNext = true;
@@ -156,6 +170,7 @@ final class EpochLog {
         forceNext = false;
         unforced = !forced;
         writing = true;
+        storedEpoch = epochs.latestEpoch();
         List<EpochStart> entries = epochs.entries();
         context.inBackground(
                 "writing the leader epochs of",
@@ -187,6 +202,31 @@ final class EpochLog {
         if (unforced) {
             LeaderEpochFile.write(context.disk(), context.directory(), epochs.entries());
             unforced = false;
+            storedEpoch = epochs.latestEpoch();
+        }
+    }
+
+    /** Only while no write is under way. */
+    void pack(Packer out) {
+        out.put(latestEpochIsEmpty);
+        out.put(dirty);
+        out.put(unforced);
+        out.put(forceNext);
+        out.put(storedEpoch);
+        out.putAll(epochs.entries(), entry -> {
+            out.put(entry.epoch());
+            out.put(entry.startOffset());
+        });
+    }
+
+    void unpack(Unpacker in) {
+        latestEpochIsEmpty = in.nextFlag();
+        dirty = in.nextFlag();
+        unforced = in.nextFlag();
+        forceNext = in.nextFlag();
+        storedEpoch = in.nextInt();
+        for (int left = in.nextInt(); left > 0; left--) {
+            epochs.assign(in.nextInt(), in.nextLong());
         }
     }
 }

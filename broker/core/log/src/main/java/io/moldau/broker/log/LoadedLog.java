@@ -1,7 +1,10 @@
 package io.moldau.broker.log;
 
+import io.moldau.broker.log.directory.LogContext;
+import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentList;
 import io.moldau.protocol.wire.Uuid;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,4 +27,27 @@ record LoadedLog(
         long highWatermark,
         long recoveryPoint,
         @Nullable Uuid topicId,
-        boolean isTiered) {}
+        boolean isTiered) {
+
+    /** A replicated log with these segments, and so far without epochs or topic id. */
+    static LoadedLog of(
+            LogContext context,
+            List<Segment> segments,
+            ProducerLog producers,
+            long orderedStartOffset,
+            long recoveryPoint) {
+        var list = new SegmentList(segments);
+        return new LoadedLog(
+                list,
+                new LeaderEpochs(List.of()),
+                false,
+                producers,
+                new Quarantine(context),
+                Math.max(orderedStartOffset, list.first().baseOffset()),
+                orderedStartOffset,
+                list.active().endOffset(),
+                recoveryPoint,
+                null,
+                false);
+    }
+}

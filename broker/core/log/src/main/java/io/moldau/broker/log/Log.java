@@ -6,7 +6,6 @@ import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.move.MoveThrottle;
 import io.moldau.broker.log.producer.ProducerStates;
 import io.moldau.broker.log.segment.AbortedTransaction;
-import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.log.segment.ColdRead;
 import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.log.segment.OffsetRange;
@@ -19,6 +18,7 @@ import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.wire.Uuid;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -34,14 +34,23 @@ import org.jspecify.annotations.Nullable;
  * durable once {@link #recoveryPoint()} has passed it. An I/O error takes the whole log directory offline: from then on
  * appends fail with KAFKA_STORAGE_ERROR, and reads succeed as far as the disk lets them.
  *
+ * <p>A log may {@link #rest}. The methods that only describe it leave it so, and all others wake it.
+ *
  * <p>Invariants: {@code orderedStartOffset <= logStartOffset <= localStartOffset <= highWatermark <= endOffset}, {@code recoveryPoint <= endOffset}.
  */
 public final class Log {
+
+    private record Awake(LogState state, LogAppender appender, LogReader reader) {}
+
     private final LogContext context;
-    private final LogState state;
-    private final LogDurability durability;
-    private final LogAppender appender;
-    private final LogReader reader;
+
+    /** Null while the log rests. */
+    private @Nullable Awake awake;
+
+    private volatile @Nullable RestingLog resting;
+    private Runnable onWake = () -> {};
+    private Consumer<Log> onRestOrWake = log -> {};
+    private int pins;
     private TopicConfig config;
     private RecordFormats formats;
     private @Nullable Uuid topicId;
@@ -50,18 +59,134 @@ public final class Log {
 
     /** May be called on any thread; the log belongs to the context's loop from then on. */
     Log(LogContext context, TopicConfig config, LoadedLog loaded) {
-        var cursor = new BatchCursor(BatchCursor.SMALL_WINDOW_BYTES);
+        this(context, config, loaded.topicId(), new LogState(context, loaded));
+    }
+
+    Log(LogContext context, TopicConfig config, @Nullable Uuid topicId, LogState state) {
         this.context = context;
         this.config = config;
-        this.topicId = loaded.topicId();
-        this.state = new LogState(context, loaded, cursor);
-        this.durability = state.durability();
-        this.appender = new LogAppender(context, state, cursor);
-        this.reader = new LogReader(context, state, cursor);
+        this.topicId = topicId;
         this.formats = RecordFormats.of(config);
-        state.epochs().keep(!formats.storesLegacy());
-        appender.chooseJitter(config.segments());
-        compaction().configure(config.compaction());
+        this.awake = assemble(state);
+    }
+
+    private Awake assemble(LogState state) {
+        var parts = new Awake(
+                state, new LogAppender(context, state, state.cursor()), new LogReader(context, state, state.cursor()));
+        applyConfig(parts);
+        return parts;
+    }
+
+    private void applyConfig(Awake parts) {
+        parts.state.epochs().keep(!formats.storesLegacy());
+        parts.appender.chooseJitter(config.segments());
+        parts.state.compaction().configure(config.compaction());
+    }
+
+    private Awake awake() {
+        if (awake == null) {
+            wake();
+        }
+        return Objects.requireNonNull(awake);
+    }
+
+    private LogState state() {
+        return awake().state;
+    }
+
+    private LogDurability durability() {
+        return state().durability();
+    }
+
+    /** The state, or a copy of it while the log rests. */
+    private LogState view() {
+        return awake != null ? awake.state : RestingLog.unpack(atRest().packed(), context, config);
+    }
+
+    private RestingLog atRest() {
+        return Objects.requireNonNull(resting);
+    }
+
+    /**
+     * Closes the files and packs the state, unless the log has work to do. It forgets the listeners of its parts, and
+     * nobody may use a part that it has returned before. The thread that has opened the log may call this too.
+     *
+     * @return whether the log rests now
+     */
+    public boolean rest() {
+        if (awake != null
+                && !context.isClosed()
+                && context.isIdle()
+                && !awake.appender.awaitsFlush()
+                && pack(awake.state)) {
+            checkpointHighWatermark();
+            awake = null;
+            onRestOrWake.accept(this);
+        }
+        return awake == null;
+    }
+
+    private boolean pack(LogState state) {
+        try {
+            if (pins == 0
+                    && move == null
+                    && dir().isOnline()
+                    && RestingLog.suits(partition().topic(), config)
+                    && RestingLog.canHold(state, config)) {
+                state.files().rest();
+                resting = new RestingLog(state, config, context.clock().wallMs());
+            }
+        } catch (IOException e) {
+            dir().fail("putting " + partition() + " to rest", e);
+        }
+        return resting != null;
+    }
+
+    /** Ends a rest, without reading a file. */
+    public void wake() {
+        if (awake == null) {
+            atRest().end();
+            awake = assemble(view());
+            resting = null;
+            onRestOrWake.accept(this);
+            onWake.run();
+        }
+    }
+
+    /** Null unless the log rests, or was closed by {@link #closeAndRest}. Each rest has its own object. Any thread. */
+    public @Nullable RestingLog resting() {
+        return resting;
+    }
+
+    /** Sets the listener that runs when the log has woken, before the method that has woken it goes on. */
+    public void onWake(Runnable listener) {
+        onWake = listener;
+    }
+
+    /** Sets the store's listener, before the log passes to its loop. */
+    public void onRestOrWake(Consumer<Log> listener) {
+        onRestOrWake = listener;
+    }
+
+    /** Keeps the log awake until the returned action runs, on the loop: for work that holds parts of it between tasks. */
+    public Runnable pin() {
+        wake();
+        pins++;
+        return () -> pins--;
+    }
+
+    /** False for a log that has needed no file so far. Any thread. */
+    public boolean hasDirectory() {
+        return context.hasDirectory();
+    }
+
+    /** Creates the directory unless the log has one. A failure takes the log directory offline. */
+    public void createDirectory() {
+        context.createDirectoryOrFail();
+    }
+
+    LogContext context() {
+        return context;
     }
 
     public TopicPartition partition() {
@@ -81,7 +206,8 @@ public final class Log {
      */
     public LogMove moveTo(LogDir target, String future, MoveThrottle throttle, Consumer<LogMove.Outcome> onEnd) {
         context.requireOpen();
-        move = new LogMove(this, state, target, future, throttle, outcome -> {
+        createDirectory();
+        move = new LogMove(this, state(), target, future, throttle, outcome -> {
             move = null;
             onEnd.accept(outcome);
         });
@@ -122,7 +248,7 @@ public final class Log {
     /** The next start may take an entry without the topic's id for no order. */
     private void claimStart(Uuid id) {
         var starts = context.dir().logStartOffsets();
-        if (starts.get(context.partition(), 0) > state.ordered()) {
+        if (starts.get(context.partition(), 0) > state().ordered()) {
             starts.claimNext(context.partition(), id);
         } else {
             starts.claim(context.partition(), id);
@@ -131,7 +257,7 @@ public final class Log {
 
     /** The first offset of the partition. In a tiered log it may lie below the first segment. */
     public long logStartOffset() {
-        return state.start();
+        return awake == null ? atRest().start : awake.state.start();
     }
 
     /**
@@ -140,48 +266,50 @@ public final class Log {
      * as after Kafka's retention.
      */
     public long orderedStartOffset() {
-        return state.ordered();
+        return view().ordered();
     }
 
     public LogHead head() {
-        return state.head();
+        return state().head();
     }
 
     /** The first offset that can be read from the segments. */
     public long localStartOffset() {
-        return state.localStart();
+        return awake == null ? atRest().start : awake.state.localStart();
     }
 
     public LogTier tier() {
-        return state.tier();
+        return state().tier();
     }
 
     /** The log start offset that survives a kill and a machine crash. It follows a raised one within a write. */
     public long durableStartOffset() {
-        return durability.durableStart() < state.ordered() ? durability.durableStart() : state.start();
+        return durability().durableStart() < state().ordered() ? durability().durableStart() : state().start();
     }
 
-    /** Sets the listener that runs on the loop when {@link #durableStartOffset()} has risen. */
+    /** Sets the listener that runs on the loop when {@link #durableStartOffset()} has risen; a log at rest ignores it. */
     public void onStartDurable(Runnable listener) {
-        durability.onStartDurable(listener);
+        if (awake != null) {
+            durability().onStartDurable(listener);
+        }
     }
 
     public long endOffset() {
-        return state.end();
+        return awake == null ? atRest().end : awake.state.end();
     }
 
     /** Everything below it survives a machine crash. */
     public long recoveryPoint() {
-        return durability.recoveryPoint();
+        return view().durability().recoveryPoint();
     }
 
     public long highWatermark() {
-        return state.highWatermark();
+        return awake == null ? atRest().end : awake.state.highWatermark();
     }
 
     /** The high watermark, or the first record below it whose transaction is undecided (KIP-98). */
     public long lastStableOffset() {
-        return state.lastStableOffset();
+        return awake == null ? atRest().end : awake.state.lastStableOffset();
     }
 
     /**
@@ -194,21 +322,34 @@ public final class Log {
 
     /** The state of the idempotent producers; only the log changes it. */
     public ProducerStates producers() {
-        return state.producers().states();
+        return view().producers().states();
+    }
+
+    public int producerCount() {
+        return awake == null
+                ? atRest().producers
+                : awake.state.producers().states().size();
     }
 
     public LeaderEpochs epochs() {
-        return state.epochs().epochs();
+        return view().epochs().epochs();
+    }
+
+    /** See {@link LeaderEpochs#latestEpoch}. */
+    public int latestEpoch() {
+        return awake == null
+                ? atRest().latestEpoch
+                : awake.state.epochs().epochs().latestEpoch();
     }
 
     /** Sets the listener that runs on the loop after each flush, also after one that took the directory offline. */
     public void onFlushed(Runnable listener) {
-        durability.onFlushed(listener);
+        durability().onFlushed(listener);
     }
 
     /** Sets the listener that runs on the loop when the log start offset may have changed, for example by retention. */
     public void onStart(Runnable listener) {
-        state.onStart(listener);
+        state().onStart(listener);
     }
 
     public TopicConfig config() {
@@ -227,11 +368,13 @@ public final class Log {
 
     public void configure(TopicConfig changed) {
         context.loop().assertOnLoop();
+        if (awake == null && changed.equals(config)) {
+            return;
+        }
+        Awake parts = awake();
         config = changed;
         formats = RecordFormats.of(changed);
-        state.epochs().keep(!formats.storesLegacy());
-        appender.chooseJitter(changed.segments());
-        compaction().configure(changed.compaction());
+        applyConfig(parts);
         flushIfDue();
     }
 
@@ -246,45 +389,47 @@ public final class Log {
     }
 
     public long sizeInBytes() {
-        return state.segments().sizeInBytes();
+        return awake == null ? atRest().sizeInBytes : awake.state.segments().sizeInBytes();
     }
 
     public int segmentCount() {
-        return state.segments().size();
+        return awake == null ? atRest().segments : awake.state.segments().size();
     }
 
     /** Describes each segment, oldest first; {@code description} must neither change nor keep the segment. */
     public <T> List<T> describeSegments(Function<Segment, T> description) {
-        return state.segments().all().stream().map(description).toList();
+        return view().segments().all().stream().map(description).toList();
     }
 
     /** When the last batch was appended; after a restart, the time of the last segment's file. */
     public long lastAppendMs() {
-        return state.segments().active().lastAppendMs();
+        return view().segments().active().lastAppendMs();
     }
 
     public LogIntegrity integrity() {
-        return state.integrity();
+        return state().integrity();
     }
 
     public LogCompaction compaction() {
-        return state.compaction();
+        return state().compaction();
     }
 
     /** Sets the partition's high watermark, which bounds retention and compaction. */
     public void setHighWatermark(long offset) {
-        state.setHighWatermark(offset);
+        state().setHighWatermark(offset);
     }
 
     /** Puts the high watermark into the directory's checkpoint, which is written periodically. */
     public void checkpointHighWatermark() {
-        dir().highWatermarks().set(partition(), state.highWatermark());
+        if (hasDirectory()) {
+            dir().highWatermarks().set(partition(), highWatermark());
+        }
     }
 
     /** Notes that the records appended from here on belong to this epoch (KAFKA-7415). */
     public void startEpoch(int leaderEpoch) {
         context.requireOpen();
-        state.epochs().begin(leaderEpoch, state.end());
+        state().epochs().begin(leaderEpoch, state().end());
     }
 
     /**
@@ -296,8 +441,8 @@ public final class Log {
      */
     public AppendResult appendAsLeader(RecordBatch batch, int leaderEpoch, long nowMs) {
         return formats.storesLegacy()
-                ? appender.asMessages(batch, formats.stored(), config, nowMs)
-                : appender.asLeader(batch, leaderEpoch, config, nowMs);
+                ? awake().appender.asMessages(batch, formats.stored(), config, nowMs)
+                : awake().appender.asLeader(batch, leaderEpoch, config, nowMs);
     }
 
     /**
@@ -308,8 +453,8 @@ public final class Log {
      */
     public AppendResult appendAsCoordinator(RecordBatch batch, int leaderEpoch, long nowMs) {
         return formats.storesLegacy() && !batch.isControl()
-                ? appender.asMessages(batch, formats.stored(), config, nowMs)
-                : appender.asCoordinator(batch, leaderEpoch, config, nowMs);
+                ? awake().appender.asMessages(batch, formats.stored(), config, nowMs)
+                : awake().appender.asCoordinator(batch, leaderEpoch, config, nowMs);
     }
 
     /**
@@ -320,7 +465,7 @@ public final class Log {
      * @throws ApiException OFFSET_OUT_OF_RANGE if the batches do not begin at the end of this log
      */
     public int appendAsFollower(ByteBuffer batches, long nowMs) {
-        return appender.asFollower(batches, config, nowMs);
+        return awake().appender.asFollower(batches, config, nowMs);
     }
 
     /**
@@ -333,7 +478,7 @@ public final class Log {
      * @throws ApiException OFFSET_OUT_OF_RANGE, or the {@link Quarantine}'s error for damage on the way
      */
     public LogSlice read(long offset, int maxBytes, long upperOffset, boolean wholeFirstBatch) {
-        return reader.read(offset, maxBytes, upperOffset, wholeFirstBatch);
+        return awake().reader.read(offset, maxBytes, upperOffset, wholeFirstBatch);
     }
 
     /**
@@ -343,7 +488,7 @@ public final class Log {
      * that they have reached the end.
      */
     public LogSlice readRecords(long offset, int maxBytes, long upperOffset, boolean wholeFirstBatch) {
-        return reader.readRecords(offset, maxBytes, upperOffset, wholeFirstBatch);
+        return awake().reader.readRecords(offset, maxBytes, upperOffset, wholeFirstBatch);
     }
 
     /**
@@ -351,7 +496,7 @@ public final class Log {
      * that has a record for it, and is empty if there is none.
      */
     public LogSlice readMessages(long offset, int maxBytes, long upperOffset, boolean wholeFirstBatch) {
-        return reader.readMessages(offset, maxBytes, upperOffset, wholeFirstBatch);
+        return awake().reader.readMessages(offset, maxBytes, upperOffset, wholeFirstBatch);
     }
 
     /**
@@ -361,12 +506,12 @@ public final class Log {
      * @param slice belongs to this method; the caller closes the result
      */
     public LogSlice beforeEmptyBatches(LogSlice slice) {
-        return reader.beforeEmptyBatches(slice);
+        return awake().reader.beforeEmptyBatches(slice);
     }
 
     /** Whether the process has a descriptor to spare for a slice from this offset on. Reads no file. */
     public boolean hasFileFor(long offset, boolean forFollower) {
-        return state.files().mayOpen(offset, forFollower);
+        return state().files().mayOpen(offset, forFollower);
     }
 
     /**
@@ -374,7 +519,7 @@ public final class Log {
      * presumably has it. Reads no file.
      */
     public @Nullable ColdRead coldRead(long offset, int maxBytes, long upperOffset) {
-        return reader.coldRead(offset, maxBytes, upperOffset);
+        return awake().reader.coldRead(offset, maxBytes, upperOffset);
     }
 
     /**
@@ -384,7 +529,7 @@ public final class Log {
      * @param timestamp negative for {@link #offsetOfMaxTimestamp}
      */
     public @Nullable Runnable coldSearch(long timestamp) {
-        return reader.coldSearch(timestamp);
+        return awake().reader.coldSearch(timestamp);
     }
 
     /**
@@ -394,7 +539,7 @@ public final class Log {
      * @throws ApiException the {@link Quarantine}'s error if an index of aborted transactions is damaged
      */
     public List<AbortedTransaction> abortedTransactions(long fromOffset, LogSlice slice) {
-        return reader.aborted(fromOffset, slice);
+        return awake().reader.aborted(fromOffset, slice);
     }
 
     /**
@@ -404,22 +549,23 @@ public final class Log {
      * @throws ApiException the {@link Quarantine}'s error if an index of aborted transactions is damaged
      */
     public List<AbortedTransaction> abortedTransactions(OffsetRange range) {
-        return reader.aborted(range.start(), range::end);
+        return awake().reader.aborted(range.start(), range::end);
     }
 
     /** The first record whose timestamp is at least {@code timestamp}, or null. May wait for the disk. */
     public @Nullable TimestampedOffset offsetForTimestamp(long timestamp) {
-        return reader.offsetForTimestamp(timestamp);
+        return hasDirectory() ? awake().reader.offsetForTimestamp(timestamp) : null;
     }
 
     /** The first record with the largest timestamp (KIP-734), or null if there is none. May wait for the disk. */
     public @Nullable TimestampedOffset offsetOfMaxTimestamp() {
-        return reader.offsetOfMaxTimestamp();
+        return hasDirectory() ? awake().reader.offsetOfMaxTimestamp() : null;
     }
 
     /** Whether the batches from a local offset on show that one of them was acknowledged. May wait for the disk. */
     public boolean showsAcknowledgement(long from) {
-        return Boolean.TRUE.equals(reader.search((all, cursor) -> ProducerWindows.isExceeded(all, cursor, from)));
+        return Boolean.TRUE.equals(
+                awake().reader.search((all, cursor) -> ProducerWindows.isExceeded(all, cursor, from)));
     }
 
     /**
@@ -430,31 +576,39 @@ public final class Log {
     public long checksumBefore(long offset) {
         return offset <= localStartOffset() || offset > endOffset()
                 ? LastChecksum.NONE
-                : Objects.requireNonNull(reader.search((all, cursor) -> LastChecksum.before(all, cursor, offset)));
+                : Objects.requireNonNull(
+                        awake().reader.search((all, cursor) -> LastChecksum.before(all, cursor, offset)));
     }
 
     /** Divides offsets into ranges: see {@link SegmentRange#split}. May wait for the disk. */
     public List<SegmentRange> split(long startOffset, long endOffset, int rangeBytes, int maxRanges) {
-        return Objects.requireNonNull(reader.search((segments, cursor) ->
-                SegmentRange.split(segments, cursor, startOffset, endOffset, rangeBytes, maxRanges)));
+        return Objects.requireNonNull(awake().reader
+                .search((segments, cursor) ->
+                        SegmentRange.split(segments, cursor, startOffset, endOffset, rangeBytes, maxRanges)));
     }
 
     /** The first offset of each segment, with the time of the segment's last append. */
     public List<TimestampedOffset> segmentStarts() {
         context.requireOpen();
         return describeSegments(segment ->
-                new TimestampedOffset(segment.lastAppendMs(), Math.max(segment.baseOffset(), state.start()), -1));
+                new TimestampedOffset(segment.lastAppendMs(), Math.max(segment.baseOffset(), state().start()), -1));
     }
 
     /** What the next round of retention does with each segment, and why. May wait for the disk. */
     public List<SegmentRetention> segmentRetention(long nowMs) {
-        return Objects.requireNonNull(reader.search(new Retention(
-                config.retention(), state.ordered(), state.highWatermark(), nowMs, sizeInBytes())::explain));
+        return Objects.requireNonNull(awake().reader
+                .search(
+                        new Retention(
+                                        config.retention(),
+                                        state().ordered(),
+                                        state().highWatermark(),
+                                        nowMs,
+                                        sizeInBytes())::explain));
     }
 
     /** Where an epoch ends in this log: followers and consumers compare it with their own position. */
     public EpochEnd endOfEpoch(int leaderEpoch) {
-        return epochs().endOf(leaderEpoch, state.end());
+        return epochs().endOf(leaderEpoch, endOffset());
     }
 
     /**
@@ -462,28 +616,28 @@ public final class Log {
      * segments later.
      */
     public void advanceLogStartOffset(long offset) {
-        state.startAt(offset);
+        state().startAt(offset);
     }
 
     /** Removes every batch that ends at or after {@code offset}: the log may end below it. */
     public void truncateTo(long offset, long nowMs) {
-        state.truncateTo(offset, config.segments(), nowMs);
+        state().truncateTo(offset, config.segments(), nowMs);
     }
 
     /** Removes everything; the next record gets {@code offset}. */
     public void truncateFullyAndStartAt(long offset, long nowMs) {
-        state.restartAt(offset, offset, config.segments(), nowMs);
+        state().restartAt(offset, offset, config.segments(), nowMs);
     }
 
     /** Whether a truncation is not durable yet. Until then, {@link #appendAsFollower} appends nothing. */
     public boolean isTruncating() {
-        return durability.isTruncationPending();
+        return durability().isTruncationPending();
     }
 
     /** Runs {@code action} once, on the loop, when no truncation is pending: at once or later. */
     public void onceTruncated(Runnable action) {
         context.loop().assertOnLoop();
-        durability.afterTruncations(action);
+        durability().afterTruncations(action);
     }
 
     /** Runs one round of retention; returns how many segments it deleted. Their files go after the topic's delay. */
@@ -492,43 +646,60 @@ public final class Log {
         if (context.isClosed() || !dir().isOnline() || !mayRemoveRecords()) {
             return 0;
         }
-        int deleted = state.deleteOldSegments(config, nowMs);
-        if (durability.durableStart() < state.ordered()
+        int deleted = state().deleteOldSegments(config, nowMs);
+        if (durability().durableStart() < state().ordered()
                 && TopicTiering.of(config).enabled()) {
-            durability.afterNextStart(() -> deleteOldSegments(nowMs));
+            durability().afterNextStart(() -> deleteOldSegments(nowMs));
         }
         return deleted;
     }
 
     /** Expires idle producers. */
     public void expireProducers() {
-        state.producers().expire();
+        state().producers().expire();
     }
 
     /** Starts a flush if the topic's limits require one. */
     public void flushIfDue() {
         if (!context.isClosed()) {
-            appender.flushIfDue(config);
+            awake().appender.flushIfDue(config);
         }
     }
 
     /** Closes the files that no reader uses; they are opened again when needed. */
     public void closeIdleFiles() {
         if (!context.isClosed()) {
-            state.files().sweep();
+            state().files().sweep();
         }
     }
 
     /** Requests that everything appended so far becomes durable; {@link #recoveryPoint()} shows when it is. */
     public void flush() {
         context.requireOpen();
-        durability.flush(state.end());
+        durability().flush(state().end());
     }
 
     /** Flushes and closes the log, as a clean shutdown does; no other method may be called afterwards. */
     public void close(Runnable done) {
-        compaction().stop();
-        context.close(() -> context.inBackground("closing", state::close, closed -> done.run()));
+        stopCleaning();
+        context.close(
+                hasDirectory() ? () -> context.inBackground("closing", state()::close, closed -> done.run()) : done);
+    }
+
+    /** Like {@link #close}; afterwards {@link #resting} describes the closed log, if it can. */
+    public void closeAndRest(Runnable done) {
+        close(() -> {
+            if (awake != null && pack(awake.state)) {
+                awake = null;
+            }
+            done.run();
+        });
+    }
+
+    private void stopCleaning() {
+        if (awake != null) {
+            compaction().stop();
+        }
     }
 
     /**
@@ -537,9 +708,14 @@ public final class Log {
      * @param done runs when no task of this log uses its directory any more, so that it can be deleted
      */
     public void abandon(Runnable done) {
-        compaction().stop();
+        stopCleaning();
         context.close(() -> {
-            state.abandon();
+            if (awake != null) {
+                awake.state.abandon();
+            } else {
+                atRest().end();
+            }
+            context.unlist();
             done.run();
         });
     }
@@ -557,6 +733,6 @@ public final class Log {
 
     @Override
     public String toString() {
-        return "log[%s in %s, offsets %d-%d]".formatted(partition(), dir(), state.start(), state.end() - 1);
+        return "log[%s in %s, offsets %d-%d]".formatted(partition(), dir(), logStartOffset(), endOffset() - 1);
     }
 }

@@ -277,4 +277,9 @@ final class LogAppender {
                             + context.partition().topic());
         }
     }
+
+    /** Whether a timer will ask for a flush. */
+    boolean awaitsFlush() {
+        return flushCheckPending;
+    }
 }

@@ -254,4 +254,17 @@ public final class LogCompaction {
             currentCleaning.abort();
         }
     }
+
+    /** Whether no cleaning runs, and time alone makes none due. Reads no file. */
+    boolean isSettled(TopicConfig.Compaction rules) throws IOException {
+        if (!isIdle() || damage != null || context.clock().monotonicMs() < pausedUntilMs) {
+            return false;
+        } else if (!enabled || firstDirtyOffset() >= state.segments().active().baseOffset()) {
+            return true;
+        } else if (rules.minLagMs() > 0 || rules.maxLagMs() < Long.MAX_VALUE) {
+            return false;
+        }
+        CleanableRange dirty = CleanableRange.find(state.segments(), cursor, rules, firstDirtyOffset(), state.end(), 0);
+        return dirty == null || !dirty.isDue(rules);
+    }
 }

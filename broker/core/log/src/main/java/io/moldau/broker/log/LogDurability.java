@@ -3,6 +3,8 @@ package io.moldau.broker.log;
 import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
 import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
 import io.moldau.broker.log.directory.LogContext;
+import io.moldau.broker.log.disk.Packer;
+import io.moldau.broker.log.disk.Unpacker;
 import io.moldau.broker.log.segment.FlushHandle;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentList;
@@ -409,5 +411,26 @@ final class LogDurability {
         } else {
             action.run();
         }
+    }
+
+    /** Whether nothing is waiting to be forced. */
+    boolean isSettled() {
+        return !flushing
+                && !flushPosted
+                && requestedOffset <= recoveryPoint
+                && durableStart >= start
+                && awaitedWrites == 0;
+    }
+
+    void pack(Packer out) {
+        out.put(truncations);
+        out.put(directoryRequested);
+        out.put(directoryDurable);
+    }
+
+    void unpack(Unpacker in) {
+        truncations = in.nextInt();
+        directoryRequested = in.nextFlag();
+        directoryDurable = in.nextFlag();
     }
 }

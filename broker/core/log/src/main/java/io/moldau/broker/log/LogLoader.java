@@ -6,6 +6,7 @@ import io.moldau.broker.log.checkpoint.LeaderEpochFile;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
 import io.moldau.broker.log.directory.LogContext;
+import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.DiskFullException;
 import io.moldau.broker.log.producer.ProducerStates;
@@ -23,6 +24,7 @@ import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.broker.log.segment.SegmentList;
 import io.moldau.config.RecordFormats;
 import io.moldau.config.TopicConfig;
+import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.wire.Uuid;
 import java.io.IOException;
@@ -119,6 +121,54 @@ public final class LogLoader {
         Set<String> files = stale.clear(trustedOffsets(context, lastRun).from(tier.localOffset()));
         tier.deleteUploaded(files, lastRun);
         return new Log(context, config, load(context, config, lastRun, new Found(files, stale, topicId, tier)));
+    }
+
+    /**
+     * An empty log without a directory, at rest if it may.
+     *
+     * @param position of its line in the {@link UnusedLogs}
+     */
+    public Log unused(LogContext context, Uuid topicId, long position, TopicConfig config) {
+        context.deferDirectory(topicId, position);
+        Segment empty = Segment.withoutFiles(
+                context.disk(),
+                context.directory(),
+                0,
+                config.segments().maxIndexBytes(),
+                context.clock().wallMs());
+        var log = new Log(
+                context,
+                config,
+                topicId,
+                new LogState(context, LoadedLog.of(context, List.of(empty), new ProducerLog(context), 0, 0)));
+        log.rest();
+        return log;
+    }
+
+    /**
+     * The log that an earlier run has packed; null if it has to be {@link #open opened}. Reads no file.
+     *
+     * @param packed from {@link RestingLog#packed}; the caller knows that the log's files have not changed since
+     */
+    public @Nullable Log resume(LogContext context, TopicConfig config, Uuid topicId, byte[] packed)
+            throws IOException {
+        LogDir dir = context.dir();
+        TopicPartition partition = context.partition();
+        LogState state = RestingLog.unpack(packed, context, config);
+        if (!RestingLog.suits(partition.topic(), config)
+                || RecordFormats.of(config).storesLegacy()
+                || dir.lacksTransactions()
+                || dir.highWatermarks().get(partition, -1) != state.end()
+                || dir.recoveryPoints().get(partition, -1) != state.durability().recoveryPoint()
+                || dir.logStartOffsets().get(partition, 0) != state.ordered()
+                || (state.ordered() > 0 && !topicId.equals(dir.logStartOffsets().ownerOf(partition)))) {
+            return null;
+        }
+        dir.logStartOffsets().claim(partition, shared(topicId));
+        state.segments().active().unseal();
+        state.epochs().epochs().truncateFromEnd(state.end());
+        state.producers().states().restartIdleTimes();
+        return new Log(context, config, shared(topicId), state);
     }
 
     private @Nullable Uuid shared(@Nullable Uuid topicId) {

@@ -60,9 +60,9 @@ final class LogState {
     /** Runs whenever {@link #start} may have changed. */
     private Runnable onStart = () -> {};
 
-    LogState(LogContext context, LoadedLog loaded, BatchCursor cursor) {
+    LogState(LogContext context, LoadedLog loaded) {
         this.context = context;
-        this.cursor = cursor;
+        this.cursor = new BatchCursor(BatchCursor.SMALL_WINDOW_BYTES);
         this.segments = loaded.segments();
         this.files = new OpenFiles(context, segments, cursor);
         this.producers = loaded.producers();
@@ -77,6 +77,10 @@ final class LogState {
         this.compaction = new LogCompaction(context, this, cursor);
         this.tier = new LogTier(context, this, loaded.isTiered());
         this.head = new LogHead(context, this, cursor);
+    }
+
+    BatchCursor cursor() {
+        return cursor;
     }
 
     SegmentList segments() {

@@ -57,6 +57,12 @@ final class OpenFiles {
         }
     }
 
+    /** Closes all files, and gives the place up. */
+    void rest() {
+        close(true);
+        leave();
+    }
+
     private void close(boolean all) {
         try {
             if (all && context.dir().isOnline()) {

@@ -2,6 +2,8 @@ package io.moldau.broker.log;
 
 import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.disk.DiskFile;
+import io.moldau.broker.log.disk.Packer;
+import io.moldau.broker.log.disk.Unpacker;
 import io.moldau.broker.log.producer.CorruptSnapshotException;
 import io.moldau.broker.log.producer.ProducerStates;
 import io.moldau.broker.log.producer.SnapshotFiles;
@@ -14,6 +16,7 @@ import io.moldau.broker.log.segment.TransactionIndex;
 import io.moldau.protocol.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +36,15 @@ final class ProducerLog {
         this.states = states;
         this.snapshots = snapshots;
         this.counts = counts;
+    }
+
+    /** Of a log without producers or their files. */
+    ProducerLog(LogContext context) {
+        this(
+                context,
+                new ProducerStates(context.services().maxProducers()),
+                SnapshotFiles.among(List.of(), context.disk(), context.directory()),
+                new AbortCounts(context));
     }
 
     ProducerStates states() {
@@ -217,5 +229,30 @@ final class ProducerLog {
     /** Called after the deletion of all segments below {@code startOffset}. */
     void deletedBefore(long startOffset) throws IOException {
         snapshots.deleteBefore(startOffset);
+    }
+
+    /** Expires idle producers, and returns the wall time at which the next one expires, or {@link Long#MAX_VALUE}. */
+    long expireUntilNext() {
+        if (states.size() > 0) {
+            expire();
+        }
+        return states.size() == 0
+                ? Long.MAX_VALUE
+                : context.clock().wallMs()
+                        + context.services().producerExpirationMs().getAsLong()
+                        - (context.clock().monotonicMs() - states.idleSinceMs().orElseThrow());
+    }
+
+    /** Begins with the offsets of the snapshots, which {@link RestingLog} also reads alone. */
+    void pack(Packer out) {
+        snapshots.pack(out);
+        states.pack(out);
+        counts.pack(out);
+    }
+
+    void unpack(Unpacker in) {
+        snapshots.unpack(in);
+        states.unpack(in);
+        counts.unpack(in);
     }
 }

@@ -3,6 +3,8 @@ package io.moldau.broker.log;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.QuarantineFile;
 import io.moldau.broker.log.directory.LogContext;
+import io.moldau.broker.log.disk.Packer;
+import io.moldau.broker.log.disk.Unpacker;
 import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
@@ -34,6 +36,11 @@ public final class Quarantine {
     private boolean beyondRepair;
     private boolean saving;
     private boolean unsaved;
+
+    /** Of a log without the file. */
+    Quarantine(LogContext context) {
+        this.context = context;
+    }
 
     /** Reads the file, if it is among the files of the partition. Blocks. */
     Quarantine(LogContext context, Set<String> files) throws IOException {
@@ -232,5 +239,17 @@ public final class Quarantine {
                         save();
                     }
                 });
+    }
+
+    /** Only while nothing is damaged or suspected. */
+    void pack(Packer out) {
+        out.putAll(gaps, gap -> {
+            out.put(gap.start());
+            out.put(gap.end());
+        });
+    }
+
+    void unpack(Unpacker in) {
+        gaps = in.nextAll(() -> new OffsetRange(in.nextLong(), in.nextLong()));
     }
 }

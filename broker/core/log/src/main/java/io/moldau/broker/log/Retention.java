@@ -53,6 +53,20 @@ public final class Retention {
         return count;
     }
 
+    /** The wall time before which no round deletes a segment of an unchanged log, or {@link Long#MAX_VALUE}. Reads no file. */
+    long firstDueMs(SegmentList segments) {
+        Segment first = segments.first();
+        long maxTimestampMs = first.sizeInBytes() > 0 ? first.knownMaxTimestamp() : -1;
+        Reason reason = decide(segments, 0, maxTimestampMs);
+        if (reason.isDeletable() || (dependsOnAge() && maxTimestampMs == Long.MAX_VALUE)) {
+            return nowMs;
+        } else if (reason == Reason.EMPTY || !dependsOnAge()) {
+            return Long.MAX_VALUE;
+        }
+        long startMs = Math.max(0, ageStartMs(maxTimestampMs, first.lastAppendMs()));
+        return startMs + Math.min(rules.maxAgeMs(), Long.MAX_VALUE - startMs);
+    }
+
     /** The decision for every segment, including those after the first retained one. */
     List<SegmentRetention> explain(SegmentList segments, BatchCursor cursor) throws IOException {
         List<SegmentRetention> decisions = new ArrayList<>(segments.size());

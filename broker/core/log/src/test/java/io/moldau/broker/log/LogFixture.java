@@ -47,6 +47,7 @@ final class LogFixture {
     private @Nullable Throwable openError;
     String bootId = "boot-1";
     int maxProducers = 1000;
+    boolean mayRest;
 
     LogFixture(Disk... disks) {
         this.disks = List.of(disks);
@@ -97,6 +98,7 @@ final class LogFixture {
                 storeLoop,
                 partition -> loop,
                 failures::add);
+        opened.allowRest(mayRest);
         TopicConfig config = topicConfig();
         storeLoop.execute(() -> opened.open(bootId, partition -> config, (found, error) -> {
             report = found;

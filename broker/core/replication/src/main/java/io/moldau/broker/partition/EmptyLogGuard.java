@@ -37,10 +37,10 @@ public final class EmptyLogGuard {
     private boolean adopted;
     private long ownFrom = Long.MAX_VALUE;
 
-    EmptyLogGuard(Log log) {
+    EmptyLogGuard(Log log, boolean lostWrites) {
         this.log = log;
         this.fromDisk = log.endOffset() > 0;
-        this.lostWrites = log.dir().hasLostWrites();
+        this.lostWrites = lostWrites;
     }
 
     public Past past() {

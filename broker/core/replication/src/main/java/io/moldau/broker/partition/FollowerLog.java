@@ -81,9 +81,9 @@ public final class FollowerLog {
     private final EmptyLogGuard continuity;
     private final LeaderStart leaderStart;
 
-    FollowerLog(Log log, PartitionPorts ports, Runnable onVisible, Consumer<String> onDiverged) {
+    FollowerLog(Log log, boolean lostWrites, PartitionPorts ports, Runnable onVisible, Consumer<String> onDiverged) {
         this.onDiverged = onDiverged;
-        this.continuity = new EmptyLogGuard(log);
+        this.continuity = new EmptyLogGuard(log, lostWrites);
         this.leaderStart = new LeaderStart(log);
         this.uncomparedEnd = log.endOffset();
         this.log = log;
@@ -98,6 +98,23 @@ public final class FollowerLog {
 
     LeaderStart leaderStart() {
         return leaderStart;
+    }
+
+    /** Continues after the rest of a replica that has led, or agreed with a leader, since its log was opened. */
+    void onServedBefore() {
+        uncomparedEnd = 0;
+        continuity.onLeaderAt(log.endOffset());
+        leaderStart.onLeading();
+    }
+
+    /** Notes that the log has only committed records, which a leader from the ISR has too; after {@link #prepare}. */
+    void presumeAgreed() {
+        hasAgreed = true;
+    }
+
+    /** Whether the log agrees with its present leader's, and has all that this one has reported as committed. */
+    boolean isCaughtUp() {
+        return hasAgreed && lag() == 0;
     }
 
     /** The partition of this replica. */

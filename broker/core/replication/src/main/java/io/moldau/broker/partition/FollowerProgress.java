@@ -92,6 +92,16 @@ final class FollowerProgress {
         return endOffset >= leaderEnd ? 0 : nowMs - Math.max(startMs, caughtUpMs);
     }
 
+    /** For a member of the ISR, which has every record below the high watermark whether or not it fetches. */
+    void presumeAt(long highWatermark) {
+        endOffset = highWatermark;
+    }
+
+    /** Whether it has not fetched in this leadership since that time. */
+    boolean isSilentSince(long timeMs) {
+        return leaderEndAtLastFetch == Long.MAX_VALUE || lastFetchMs < timeMs;
+    }
+
     @Override
     public String toString() {
         return endOffset == UNKNOWN ? "an unknown offset" : "offset " + endOffset;

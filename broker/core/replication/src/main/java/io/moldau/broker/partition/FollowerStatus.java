@@ -27,4 +27,16 @@ public record FollowerStatus(
                         progress.behindMs(end, nowMs))));
         return all;
     }
+
+    /** The followers of a leader that rests, and has led for {@code ledMs}. */
+    static List<FollowerStatus> atRest(Role.Leader leader, Log log, int brokerId, long ledMs) {
+        long end = log.endOffset();
+        return leader.replicas().stream()
+                .filter(id -> id != brokerId)
+                .sorted()
+                .map(id -> leader.isr().contains(id)
+                        ? new FollowerStatus(log.partition(), id, true, end, end, 0)
+                        : new FollowerStatus(log.partition(), id, false, -1, end, ledMs))
+                .toList();
+    }
 }

@@ -40,16 +40,28 @@ final class LeaderState {
     private boolean handingOver;
 
     private final Runnable onLagPossible;
+    private final Runnable onCalled;
 
     /** Whether {@link #checkLag} has ended the checks. */
-    private boolean resting;
+    private boolean checksEnded;
+
+    /** Whether followers may have stopped fetching, so that the next change has to call them. */
+    private boolean isQuiet = true;
 
     /**
      * Begins the epoch at the end of the log.
      *
      * @param onLagPossible runs when {@link #checkLag} is needed again
+     * @param onCalled runs when {@link #repeatCalls} is needed again
      */
-    LeaderState(Leader leader, Log log, PartitionPorts ports, ParkedRequests parked, Runnable onLagPossible) {
+    LeaderState(
+            Leader leader,
+            Log log,
+            PartitionPorts ports,
+            ParkedRequests parked,
+            Runnable onLagPossible,
+            Runnable onCalled) {
+        this.onCalled = onCalled;
         this.ports = ports;
         this.log = log;
         this.parked = parked;
@@ -267,7 +279,7 @@ final class LeaderState {
         }
         progress.fetched(replica, offset, logStartOffset, log.endOffset(), ports.nowMs());
         if (offset < log.endOffset()) {
-            wake();
+            resumeChecks();
         }
         if (!isr.mayContain(replica.brokerId())
                 && mayJoin(replica.brokerId(), offset)
@@ -316,15 +328,75 @@ final class LeaderState {
     /** Called before each append. */
     void beforeAppend() {
         if (hasFollowers()) {
-            wake();
+            resumeChecks();
+            callFollowers();
             long nowMs = ports.nowMs();
             followers.values().forEach(progress -> progress.beforeAppend(log.endOffset(), nowMs));
         }
     }
 
-    private void wake() {
-        if (resting) {
-            resting = false;
+    /** Takes the ISR for complete without a fetch; only while the high watermark is at the end of the log. */
+    void presumeInSync() {
+        Assert.atMost(log.endOffset(), log.highWatermark(), log.partition(), "only replicated records need no fetch");
+        checksEnded = true;
+        followers.forEach((replica, progress) -> {
+            if (isr.mayContain(replica)) {
+                progress.presumeAt(log.highWatermark());
+            }
+        });
+    }
+
+    /** Calls the followers for a change that they must learn of, unless they have just had one. */
+    void callFollowers() {
+        if (isQuiet && ports.rest().isCalling()) {
+            isQuiet = false;
+            onCalled.run();
+            for (int replica : followers.keySet()) {
+                if (ports.replication().isAlive().test(replica)) {
+                    ports.rest().calls().call(replica, log.partition());
+                }
+            }
+        }
+    }
+
+    /** Calls the silent followers for which this leader waits, and returns whether it waits for any. */
+    boolean repeatCalls(long nowMs) {
+        if (isQuiet) {
+            return false;
+        }
+        boolean waits = false;
+        for (Map.Entry<Integer, FollowerProgress> each : followers.entrySet()) {
+            FollowerProgress progress = each.getValue();
+            if ((progress.endOffset() < log.endOffset() || progress.logStartOffset() < log.orderedStartOffset())
+                    && (isr.mayContain(each.getKey())
+                            || !parked.deletions().isEmpty()
+                            || isAboutToJoin(each.getKey(), progress, nowMs))) {
+                waits = true;
+                if (progress.isSilentSince(nowMs - ports.rest().tickMs())) {
+                    ports.rest().calls().call(each.getKey(), log.partition());
+                }
+            }
+        }
+        return waits;
+    }
+
+    /** Notes a pause in which the leader waits for no follower. */
+    void onQuiet() {
+        isQuiet = true;
+    }
+
+    /** Whether the role says all that a later {@link #presumeInSync} needs. */
+    boolean mayRest() {
+        return !isr.isChanging()
+                && role().adding().isEmpty()
+                && followers.entrySet().stream()
+                        .allMatch(each -> !isr.mayContain(each.getKey())
+                                || each.getValue().endOffset() >= log.endOffset());
+    }
+
+    private void resumeChecks() {
+        if (checksEnded) {
+            checksEnded = false;
             onLagPossible.run();
         }
     }
@@ -336,13 +408,14 @@ final class LeaderState {
      */
     boolean checkLag() {
         long nowMs = ports.nowMs();
-        // Set before the high watermark advances: a reply that this releases may append, which ends the rest.
-        resting = followers.entrySet().stream()
+        // Set before the high watermark advances: a reply that this releases may append, which resumes the checks.
+        checksEnded = followers.entrySet().stream()
                 .allMatch(each -> each.getValue().endOffset() >= log.endOffset()
                         || (!isr.mayContain(each.getKey()) && lags(each.getKey(), nowMs)));
+
         maybeShrinkIsr();
         advanceHighWatermark(); // a follower that was about to join may have fallen silent
-        return !resting;
+        return !checksEnded;
     }
 
     private void maybeShrinkIsr() {

@@ -118,4 +118,11 @@ final class ParkedRequests {
             committedConsumers.wakeAll();
         }
     }
+
+    /** Whether no request and no fetch session waits for the partition. */
+    boolean isEmpty() {
+        return !hasDeadlines()
+                && consumers.size() + committedConsumers.size() + replicas.size() == 0
+                && (verifications == null || verifications.isBlank());
+    }
 }

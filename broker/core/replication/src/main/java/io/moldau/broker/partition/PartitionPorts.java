@@ -28,7 +28,8 @@ record PartitionPorts(
         RoleObserver observer,
         PartitionMetrics metrics,
         Consumer<Partition> onParked,
-        Consumer<Partition> onLagPossible) {
+        Consumer<Partition> onLagPossible,
+        ShardRest rest) {
 
     /** The prefix of log lines about a change of a partition: the broker, the leader epoch and offset. */
     String position(Log log, int leaderEpoch) {

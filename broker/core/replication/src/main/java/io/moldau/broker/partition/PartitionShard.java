@@ -52,7 +52,8 @@ public final class PartitionShard {
             Replication replication,
             RoleObserver observer,
             PartitionMetrics metrics,
-            Predicate<TopicPartition> existsElsewhere) {
+            Predicate<TopicPartition> existsElsewhere,
+            int shards) {
         this.existsElsewhere = existsElsewhere;
         this.deadlineCheck = new PeriodicCheck(loop, TICK_MS, this::expireParked);
         this.lagCheck =
@@ -66,7 +67,8 @@ public final class PartitionShard {
                 observer,
                 metrics,
                 deadlineCheck::add,
-                lagCheck::add);
+                lagCheck::add,
+                new ShardRest(loop, clock, shards));
     }
 
     /** The loop that owns the partitions of this shard. */
@@ -111,7 +113,40 @@ public final class PartitionShard {
         if (!topicId.equals(Uuid.ZERO) && known != null && !topicId.equals(known)) {
             return ReadResult.failed(ErrorCode.INCONSISTENT_TOPIC_ID);
         }
-        return partition.reads().read(request);
+        return partition.read(request);
+    }
+
+    /** The calls of the leaders here to their followers, which may rest although this broker's replicas do not. */
+    public FollowerCalls calls() {
+        beginCalls();
+        return ports.rest().calls();
+    }
+
+    private void beginCalls() {
+        if (!ports.rest().isCalling()) {
+            ports.rest().beginCalls();
+            partitions.values().forEach(Partition::callFollowers);
+        }
+    }
+
+    void allowRest(@Nullable RestRules rules, int shards) {
+        beginCalls();
+        ports.rest().allow(rules);
+        ports.fetchers().listen(rules == null ? 0 : shards, this::onCall);
+        for (Partition partition : partitions.values()) {
+            if (rules == null) {
+                partition.log().wake();
+            } else if (!partition.isResting()) {
+                ports.rest().watch(partition);
+            }
+        }
+    }
+
+    private void onCall(TopicPartition id) {
+        Partition partition = find(id);
+        if (partition != null) {
+            partition.onCall();
+        }
     }
 
     /** Every partition here: a live view. */
@@ -151,6 +186,7 @@ public final class PartitionShard {
         deadlineCheck.remove(partition);
         lagCheck.remove(partition);
         partition.becomeUnassigned();
+        partition.detach();
         ports.metrics().remove(partition.id());
     }
 
@@ -188,6 +224,9 @@ public final class PartitionShard {
     }
 
     private boolean expireParked(Partition partition) {
+        if (partition.isResting()) {
+            return false;
+        }
         partition.parked().expire(ports.nowMs());
         return partition.parked().hasDeadlines();
     }

@@ -6,6 +6,7 @@ import io.moldau.broker.partition.Role.Leader;
 import io.moldau.controller.cluster.LeaderRecoveryState;
 import io.moldau.protocol.message.LeaderAndIsrRequest.LeaderAndIsrPartitionState;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * The state of one partition that the controller assigns with LeaderAndIsr.
@@ -73,5 +74,19 @@ public record PartitionState(
 
     Follower asFollower() {
         return new Follower(leaderEpoch, partitionEpoch, leader);
+    }
+
+    /** This state with lists that other partitions share. */
+    PartitionState sharing(UnaryOperator<List<Integer>> shared) {
+        return new PartitionState(
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                shared.apply(isr),
+                shared.apply(replicas),
+                shared.apply(adding),
+                unclean,
+                uncleanEpoch,
+                restartEpoch);
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The partitions of this broker, in shards of one loop each. Immutable; safe from any thread. */
 public final class Partitions {
@@ -36,7 +37,14 @@ public final class Partitions {
         this.brokerId = brokerId;
         this.shards = loops.stream()
                 .map(loop -> new PartitionShard(
-                        brokerId, loop, clock, replication, observers.apply(loop), metrics, existsElsewhere))
+                        brokerId,
+                        loop,
+                        clock,
+                        replication,
+                        observers.apply(loop),
+                        metrics,
+                        existsElsewhere,
+                        loops.size()))
                 .toList();
     }
 
@@ -63,7 +71,17 @@ public final class Partitions {
     }
 
     private int indexOfShard(TopicPartition id) {
-        return Math.floorMod(id.topic().hashCode() + id.partition(), shards.size());
+        return indexOfShard(id, shards.size());
+    }
+
+    /** A leader also computes this for its followers' brokers, so every release must agree on it. */
+    static int indexOfShard(TopicPartition id, int shardCount) {
+        return Math.floorMod(id.topic().hashCode() + id.partition(), shardCount);
+    }
+
+    /** The shards whose leaders may call a listener. */
+    public List<PartitionShard> callersOf(FollowerCalls.Listener listener) {
+        return listener.loops() == shards.size() ? List.of(shards.get(listener.loop())) : shards;
     }
 
     /** Work on one of several partitions, on the loop that owns it. */
@@ -120,6 +138,25 @@ public final class Partitions {
     /** Accepts all records again in the partitions that no other broker has taken over. */
     public void keepLeading() {
         onEachShard(shard -> shard.partitions().forEach(Partition::keepLeading));
+    }
+
+    /**
+     * Lets idle replicas rest; only while every live broker calls its followers.
+     *
+     * @param rules null wakes them all
+     */
+    public void allowRest(@Nullable RestRules rules) {
+        onEachShard(shard -> shard.allowRest(rules, shards.size()));
+    }
+
+    /** Makes those of these followers that rest fetch again, because they have left their ISRs. */
+    public void onOutOfSync(List<TopicPartition> ids) {
+        forEach(ids, (shard, index) -> {
+            Partition partition = shard.find(ids.get(index));
+            if (partition != null) {
+                partition.onOutOfSync();
+            }
+        });
     }
 
     /** Stops replicating to log directories that failed. */

@@ -82,7 +82,7 @@ final class Proof {
 
     /** Whether a log knows a later leader than the controller does: the store has gone back in time. */
     static boolean isAhead(Log log, PartitionState assigned) {
-        return assigned.leader() >= 0 && log.epochs().latestEpoch() > assigned.leaderEpoch();
+        return assigned.leader() >= 0 && log.latestEpoch() > assigned.leaderEpoch();
     }
 
     /**

@@ -1,5 +1,8 @@
 package io.moldau.broker.partition;
 
+import io.moldau.protocol.api.TopicPartition;
+import java.util.function.Consumer;
+
 /** Fetches records for the followers of one loop. On that loop only. */
 public interface ReplicaFetchers {
 
@@ -16,4 +19,17 @@ public interface ReplicaFetchers {
      * for it.
      */
     void stop(FollowerLog replica);
+
+    /** Keeps the connection to the leader of a follower that rests, for its calls. */
+    void beginRest(TopicPartition partition, int leader);
+
+    /** Undoes {@link #beginRest}. */
+    void endRest(TopicPartition partition, int leader);
+
+    /**
+     * Asks the leaders for their {@link FollowerCalls}, which {@code onCall} receives.
+     *
+     * @param loops how many loops with partitions this broker has; 0 stops asking
+     */
+    void listen(int loops, Consumer<TopicPartition> onCall);
 }

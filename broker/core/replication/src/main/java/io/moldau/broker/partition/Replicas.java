@@ -87,6 +87,7 @@ public final class Replicas {
     private final RefusedReplicas contradicted;
     private final LostLogs lostLogs;
     private final Departures departures;
+    private final Consumer<Divergence> divergences;
 
     /** The changes that wait for the one under way; each runs its argument when it ends. */
     private final Queue<Consumer<Runnable>> turns = new ArrayDeque<>();
@@ -119,6 +120,7 @@ public final class Replicas {
             Alarms alarms,
             Loop loop) {
         this.facts = facts;
+        this.divergences = found -> loop.execute(() -> onDiverged(found));
         this.onLogAhead = onLogAhead;
         this.ofOtherTopics = new RefusedReplicas(
                 alarms,
@@ -169,7 +171,7 @@ public final class Replicas {
 
     private Partition hosted(PartitionShard shard, Log log) {
         Partition partition = shard.find(log.partition());
-        return partition != null ? partition : shard.host(log, found -> loop.execute(() -> onDiverged(found)));
+        return partition != null ? partition : shard.host(log, divergences);
     }
 
     private void inTurn(Consumer<Runnable> change) {
@@ -351,7 +353,7 @@ public final class Replicas {
         }
         // A topic that is restored from a bucket begins with a later epoch.
         if (assigned.replica() == ReplicaStatus.NEW && assigned.state().leaderEpoch() == 0) {
-            hosted(shard, log).continuity().presumeUnwritten();
+            hosted(shard, log).presumeUnwritten();
         }
         return isAhead(shard, log, assigned)
                 ? ErrorCode.STALE_CONTROLLER_EPOCH

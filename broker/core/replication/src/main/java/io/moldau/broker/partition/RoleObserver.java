@@ -7,11 +7,17 @@ public interface RoleObserver {
     /** Does nothing. */
     RoleObserver NONE = partition -> {};
 
-    /** The replica has taken the role that {@link Partition#role()} returns; Unassigned also before it is removed. */
+    /** The replica has taken the role that {@link Partition#role()} returns; Unassigned also before it is removed.
+     * A replica that rests reports nothing until it wakes, and then has new parts without listeners. */
     void onRole(Partition partition);
 
     /** The replica's log has taken the settings of its topic again; they may have changed. */
     default void onConfig(Partition partition) {}
+
+    /** Whether it has work that a rest of the replica would interrupt. */
+    default boolean needs(Partition partition) {
+        return false;
+    }
 
     /** Whether it compares the log of an awaited leadership with a bucket. */
     default boolean hasBucket() {
@@ -32,6 +38,11 @@ public interface RoleObserver {
             public void onConfig(Partition partition) {
                 first.onConfig(partition);
                 next.onConfig(partition);
+            }
+
+            @Override
+            public boolean needs(Partition partition) {
+                return first.needs(partition) || next.needs(partition);
             }
 
             @Override

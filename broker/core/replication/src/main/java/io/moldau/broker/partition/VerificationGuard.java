@@ -152,4 +152,11 @@ final class VerificationGuard {
         pending.clear();
         dismissed.forEach((producer, batches) -> complete(producer, batches, ErrorCode.NOT_LEADER_OR_FOLLOWER));
     }
+
+    /** Whether a new guard would decide the same. */
+    boolean isBlank() {
+        return pending.isEmpty()
+                && refusedSequences.keySet().stream()
+                        .allMatch(each -> log.producers().knows(each.id()));
+    }
 }

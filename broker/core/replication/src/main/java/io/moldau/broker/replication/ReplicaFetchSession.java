@@ -60,6 +60,7 @@ final class ReplicaFetchSession {
     private int withoutId;
     private FetchSessionEpoch next = FetchSessionEpoch.NONE;
     private boolean byId;
+    private int listeningLoops;
 
     ReplicaFetchSession(FetcherPorts ports) {
         this.ports = ports;
@@ -116,6 +117,14 @@ final class ReplicaFetchSession {
         unsent.add(replica);
     }
 
+    /** Adds a partition's position to the next request, if the session has it. */
+    void repeat(TopicPartition partition) {
+        FetchedReplica replica = replicas.get(partition);
+        if (replica != null) {
+            unsent.add(replica);
+        }
+    }
+
     /** Ends the session, whose state at the leader is unknown: the next request is a full one. */
     void restart() {
         next = next.restarted();
@@ -126,9 +135,10 @@ final class ReplicaFetchSession {
      *
      * @param maxWaitMs how long the leader may wait for new records before it responds
      */
-    FetchRequest request(int version, int maxWaitMs) {
+    FetchRequest request(int version, int maxWaitMs, CallListening listening) {
         boolean ids = version >= FetchTopic.TOPIC_ID_SINCE;
-        if (ids != byId) {
+        if (ids != byId || listening.loops() != listeningLoops) {
+            listeningLoops = listening.loops();
             byId = ids;
             restart();
         }
@@ -147,6 +157,8 @@ final class ReplicaFetchSession {
                 .maxWaitMs(writingStart.isEmpty() ? maxWaitMs : Math.min(maxWaitMs, WRITING_START_WAIT_MS))
                 .minBytes(config.fetchMinBytes())
                 .maxBytes(config.fetchResponseMaxBytes())
+                .listeningLoop(listening.loop())
+                .listeningLoops(listening.loops())
                 .sessionId(next.sessionId())
                 .sessionEpoch(next.epoch())
                 .topics(positions(unsent))

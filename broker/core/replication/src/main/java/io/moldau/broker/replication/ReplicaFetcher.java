@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,7 +82,15 @@ final class ReplicaFetcher {
     private boolean newReplicasScheduled;
     private int failures;
 
-    ReplicaFetcher(int leader, String clientId, FetcherPorts ports, Loop loop) {
+    private final Supplier<CallListening> listening;
+
+    /** The followers of this leader that rest. While there are any, even an empty session waits for calls. */
+    private int resting;
+
+    private boolean isTakingCalls;
+
+    ReplicaFetcher(int leader, String clientId, FetcherPorts ports, Loop loop, Supplier<CallListening> listening) {
+        this.listening = listening;
         this.leader = leader;
         this.ports = ports;
         this.loop = loop;
@@ -104,7 +113,14 @@ final class ReplicaFetcher {
     }
 
     boolean isIdle() {
-        return replicas.isEmpty();
+        return replicas.isEmpty() && resting == 0;
+    }
+
+    void countResting(int change) {
+        resting += change;
+        if (resting == change) {
+            loop.execute(this::sendNext);
+        }
     }
 
     /** Closes the connection and stops fetching. */
@@ -129,7 +145,7 @@ final class ReplicaFetcher {
 
     private void addToSession(FetchedReplica replica) {
         session.add(replica);
-        if (replicas.size() >= LARGE_SESSION) {
+        if (replicas.size() >= LARGE_SESSION && !isTakingCalls) {
             growingUntilMs = ports.clock().monotonicMs() + GROWING_MS;
         }
         scheduleNewReplicas();
@@ -177,7 +193,7 @@ final class ReplicaFetcher {
             return;
         }
         throttled.removeThrottled();
-        if (session.isEmpty() && outOfRange.isEmpty()) {
+        if (session.isEmpty() && outOfRange.isEmpty() && resting == 0) {
             return;
         }
         if (!connection.canSend()) {
@@ -200,7 +216,7 @@ final class ReplicaFetcher {
                 ApiKey.FETCH,
                 LOWEST_FETCH,
                 session.highestVersion(),
-                version -> session.request(version, maxWaitMs),
+                version -> session.request(version, maxWaitMs, listening.get()),
                 FetchResponse.class,
                 ports.config().socketTimeoutMs(),
                 true,
@@ -227,6 +243,17 @@ final class ReplicaFetcher {
                 }
             }
         }
+        isTakingCalls = true;
+        for (FetchResponse.CalledTopic topic : response.calls()) {
+            topic.partitions().forEach(number -> onCall(new TopicPartition(topic.topic(), number)));
+        }
+        isTakingCalls = false;
+    }
+
+    /** A follower that is awake answers too: its own retention may have moved its start since its last request. */
+    private void onCall(TopicPartition partition) {
+        listening.get().onCall().accept(partition);
+        session.repeat(partition);
     }
 
     private void apply(FetchedReplica replica, PartitionData data) {

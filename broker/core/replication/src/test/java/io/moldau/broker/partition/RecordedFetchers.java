@@ -3,6 +3,7 @@ package io.moldau.broker.partition;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** Copies nothing and remembers who should. */
 final class RecordedFetchers implements ReplicaFetchers {
@@ -20,4 +21,13 @@ final class RecordedFetchers implements ReplicaFetchers {
     public void stop(FollowerLog replica) {
         orders.remove(replica.partition());
     }
+
+    @Override
+    public void beginRest(TopicPartition partition, int leader) {}
+
+    @Override
+    public void endRest(TopicPartition partition, int leader) {}
+
+    @Override
+    public void listen(int loops, Consumer<TopicPartition> onCall) {}
 }

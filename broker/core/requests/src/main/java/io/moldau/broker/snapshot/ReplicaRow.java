@@ -65,9 +65,9 @@ public record ReplicaRow(
                 log.lastStableOffset(),
                 log.endOffset(),
                 partition.lag(),
-                log.producers().size(),
-                log.producers().openSinceMs(),
-                log.compaction().isDamaged(),
+                log.producerCount(),
+                partition.isResting() ? Long.MAX_VALUE : log.producers().openSinceMs(),
+                !partition.isResting() && log.compaction().isDamaged(),
                 log.future());
     }
 

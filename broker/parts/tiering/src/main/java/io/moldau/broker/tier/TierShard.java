@@ -72,6 +72,11 @@ public final class TierShard implements RoleObserver {
     }
 
     @Override
+    public boolean needs(Partition partition) {
+        return replicas.containsKey(partition);
+    }
+
+    @Override
     public boolean hasBucket() {
         return true;
     }

@@ -25,6 +25,11 @@ final class FollowingDisk implements Disk {
         return log.dir().disk();
     }
 
+    private Disk withDirectory() throws IOException {
+        log.createDirectory();
+        return now();
+    }
+
     @Override
     public String name() {
         return now().name();
@@ -32,22 +37,22 @@ final class FollowingDisk implements Disk {
 
     @Override
     public DiskFile open(String path, Access access) throws IOException {
-        return now().open(path, access);
+        return withDirectory().open(path, access);
     }
 
     @Override
     public Table openTable(String path) throws IOException {
-        return now().openTable(path);
+        return withDirectory().openTable(path);
     }
 
     @Override
     public WritableTable openTable(String path, long capacityBytes) throws IOException {
-        return now().openTable(path, capacityBytes);
+        return withDirectory().openTable(path, capacityBytes);
     }
 
     @Override
     public List<String> list(String directory) throws IOException {
-        return now().list(directory);
+        return withDirectory().list(directory);
     }
 
     @Override
@@ -62,37 +67,37 @@ final class FollowingDisk implements Disk {
 
     @Override
     public long size(String path) throws IOException {
-        return now().size(path);
+        return withDirectory().size(path);
     }
 
     @Override
     public long lastModifiedMs(String path) throws IOException {
-        return now().lastModifiedMs(path);
+        return withDirectory().lastModifiedMs(path);
     }
 
     @Override
     public void setLastModifiedMs(String path, long timeMs) throws IOException {
-        now().setLastModifiedMs(path, timeMs);
+        withDirectory().setLastModifiedMs(path, timeMs);
     }
 
     @Override
     public void createDirectory(String path) throws IOException {
-        now().createDirectory(path);
+        withDirectory().createDirectory(path);
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
-        now().rename(from, to);
+        withDirectory().rename(from, to);
     }
 
     @Override
     public void delete(String path) throws IOException {
-        now().delete(path);
+        withDirectory().delete(path);
     }
 
     @Override
     public void syncDirectory(String directory) throws IOException {
-        now().syncDirectory(directory);
+        withDirectory().syncDirectory(directory);
     }
 
     @Override

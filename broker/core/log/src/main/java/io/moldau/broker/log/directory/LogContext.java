@@ -1,12 +1,15 @@
 package io.moldau.broker.log.directory;
 
+import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
 import io.moldau.broker.log.disk.Disk;
+import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.wire.Uuid;
 import java.io.EOFException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -27,7 +30,7 @@ public final class LogContext {
     private final TopicPartition partition;
     private volatile LogDir dir;
     private final Disk disk = new FollowingDisk(this);
-    private final String directory;
+
     private final Loop loop;
     private final LogServices services;
     private final Clock clock;
@@ -36,6 +39,12 @@ public final class LogContext {
     private int pendingTasks;
 
     private boolean closed;
+
+    /** The topic id for a directory that is still to be created; otherwise null. */
+    private volatile @Nullable Uuid deferredId;
+
+    /** The position of such a log among the {@link UnusedLogs}. */
+    private long unusedAt;
 
     /** See {@link DirectorySyncs#mark}. */
     private volatile long nameMark = Long.MAX_VALUE;
@@ -49,7 +58,7 @@ public final class LogContext {
     public LogContext(TopicPartition partition, LogDir dir, Loop loop, LogServices services, Clock clock) {
         this.partition = partition;
         this.dir = dir;
-        this.directory = PartitionDirectory.nameOf(partition);
+
         this.loop = loop;
         this.services = services;
         this.clock = clock;
@@ -65,7 +74,7 @@ public final class LogContext {
 
     /** The partition's directory, relative to the log directory. */
     public String directory() {
-        return directory;
+        return PartitionDirectory.nameOf(partition);
     }
 
     public Loop loop() {
@@ -95,6 +104,60 @@ public final class LogContext {
         heldTasks = new ArrayList<>();
         onIdle = whenIdle;
         runIfIdle();
+    }
+
+    /** Whether no background task is pending or held. */
+    public boolean isIdle() {
+        return pendingTasks == 0 && heldTasks == null;
+    }
+
+    /** Leaves the directory to the first use of {@link #disk()}, or the first background task. */
+    public void deferDirectory(Uuid topicId, long position) {
+        unusedAt = position;
+        deferredId = topicId;
+    }
+
+    public boolean hasDirectory() {
+        return deferredId == null;
+    }
+
+    /** Creates a deferred directory with an empty log, on the loop. Like a roll, it forces nothing. */
+    void createDirectory() throws IOException {
+        Uuid topicId = deferredId;
+        if (topicId == null || closed || !dir.isOnline()) {
+            return;
+        }
+        deferredId = null;
+        String directory = directory();
+        if (disk.exists(directory)) {
+            // An operator has put it there, and the first append would overwrite its records.
+            disk.rename(directory, PartitionDirectory.strayName(partition, services.random()));
+        }
+        disk.createDirectory(directory);
+        noteName();
+        PartitionMetadataFile.createLazily(disk, directory, topicId);
+        disk.open(SegmentFiles.path(directory, 0, SegmentFiles.LOG), Disk.Access.WRITE)
+                .close();
+        dir.logStartOffsets().claim(partition, topicId);
+        dir.recoveryPoints().set(partition, 0);
+        dir.highWatermarks().set(partition, 0);
+        dir.unusedLogs().markUsed(unusedAt);
+    }
+
+    /** The same, but a failure takes the log directory offline. */
+    public void createDirectoryOrFail() {
+        try {
+            createDirectory();
+        } catch (IOException e) {
+            dir.fail("creating " + partition, e);
+        }
+    }
+
+    /** Removes a closed log without a directory from the {@link UnusedLogs}, with the next checkpoint. */
+    public void unlist() {
+        if (!hasDirectory()) {
+            dir.unusedLogs().remove(unusedAt);
+        }
     }
 
     public boolean holdsTasks() {
@@ -163,6 +226,7 @@ public final class LogContext {
             heldTasks.add(() -> attempt(threads, work, done));
             return;
         }
+        createDirectoryOrFail();
         pendingTasks++;
         threads.run(work, loop, (result, error) -> {
             done.accept(result, error);
@@ -191,7 +255,7 @@ public final class LogContext {
     public boolean isLostFile(Throwable error) {
         try {
             return (error instanceof FileNotFoundException || error instanceof EOFException)
-                    && disk().isDirectory(directory);
+                    && disk().isDirectory(directory());
         } catch (IOException e) {
             return false;
         }

@@ -2,6 +2,7 @@ package io.moldau.broker.log.directory;
 
 import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
 import io.moldau.broker.log.checkpoint.ShutdownMarker;
+import io.moldau.broker.log.checkpoint.UnusedLogs;
 import io.moldau.broker.log.checkpoint.WholeFile;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.protocol.api.ApiException;
@@ -35,6 +36,7 @@ public final class LogDir {
 
     private final Disk disk;
     private final DirectorySyncs syncs;
+    private final UnusedLogs unusedLogs;
     private final OffsetCheckpoint recoveryPoints;
     private final OffsetCheckpoint logStartOffsets;
     private final OffsetCheckpoint highWatermarks;
@@ -52,6 +54,7 @@ public final class LogDir {
     private volatile boolean lostWrites;
 
     private volatile boolean wasAbsent;
+    private volatile boolean defersEpochs;
 
     private final Set<TopicPartition> shortLogs = ConcurrentHashMap.newKeySet();
 
@@ -63,6 +66,7 @@ public final class LogDir {
     public LogDir(Disk disk, Consumer<LogDirFailure> onFailure) throws IOException {
         this.disk = disk;
         this.syncs = new DirectorySyncs(disk);
+        this.unusedLogs = new UnusedLogs(disk);
         this.onFailure = onFailure;
         this.recoveryPoints = OffsetCheckpoint.load(disk, OffsetCheckpoint.RECOVERY_POINTS);
         this.logStartOffsets = OffsetCheckpoint.load(disk, OffsetCheckpoint.LOG_START_OFFSETS);
@@ -75,6 +79,7 @@ public final class LogDir {
     public LogDir(Disk disk, LogDirFailure whyNotOpened) {
         this.disk = disk;
         this.syncs = new DirectorySyncs(disk);
+        this.unusedLogs = new UnusedLogs(disk);
         this.onFailure = later -> {};
         this.recoveryPoints = OffsetCheckpoint.empty(disk, OffsetCheckpoint.RECOVERY_POINTS);
         this.logStartOffsets = OffsetCheckpoint.empty(disk, OffsetCheckpoint.LOG_START_OFFSETS);
@@ -95,6 +100,10 @@ public final class LogDir {
 
     public DirectorySyncs syncs() {
         return syncs;
+    }
+
+    public UnusedLogs unusedLogs() {
+        return unusedLogs;
     }
 
     public OffsetCheckpoint recoveryPoints() {
@@ -202,6 +211,15 @@ public final class LogDir {
         lostWrites = true;
     }
 
+    /** Whether logs write a new leader epoch only with their next flush: to replace the file costs more than a failover. */
+    public boolean defersEpochs() {
+        return defersEpochs;
+    }
+
+    public void deferEpochs(boolean defers) {
+        defersEpochs = defers;
+    }
+
     /** Notes that the cluster has gone on with this broker's id, but without this directory. */
     public void noteAbsence() {
         wasAbsent = true;
@@ -284,7 +302,7 @@ public final class LogDir {
     public void writeListOfLogs() {
         try {
             if (isOnline()) {
-                highWatermarks.writeIfRegrouped();
+                unusedLogs.writeWith(highWatermarks::writeIfRegrouped);
             }
         } catch (IOException e) {
             fail("writing checkpoints", e);
@@ -306,9 +324,11 @@ public final class LogDir {
      * Writes every checkpoint that changed, also for {@link #forget forgotten} partitions; durable on return. Blocks.
      */
     public void writeAll() throws IOException {
-        for (OffsetCheckpoint checkpoint : checkpoints()) {
-            checkpoint.writeIfChanged();
-        }
+        unusedLogs.writeWith(() -> {
+            for (OffsetCheckpoint checkpoint : checkpoints()) {
+                checkpoint.writeIfChanged();
+            }
+        });
     }
 
     private static ApiException storageError(LogDirFailure offline) {

@@ -3,7 +3,9 @@ package io.moldau.broker.log.index;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.Disk.Access;
 import io.moldau.broker.log.disk.DiskFile;
+import io.moldau.broker.log.disk.Packer;
 import io.moldau.broker.log.disk.Table;
+import io.moldau.broker.log.disk.Unpacker;
 import io.moldau.broker.log.disk.WritableTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -236,5 +238,17 @@ abstract class IndexFile {
         if (table != null) {
             table.close();
         }
+    }
+
+    public final void pack(Packer out) {
+        out.put(entries);
+        out.put(exists);
+        out.put(sealed);
+    }
+
+    public final void unpack(Unpacker in) {
+        entries = in.nextInt();
+        exists = in.nextFlag();
+        sealed = in.nextFlag();
     }
 }

@@ -1,5 +1,7 @@
 package io.moldau.broker.log.producer;
 
+import io.moldau.broker.log.disk.Packer;
+import io.moldau.broker.log.disk.Unpacker;
 import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.record.Sequences;
 import java.util.ArrayList;
@@ -208,5 +210,48 @@ final class ProducerEntry {
 
     private int newest() {
         return (next + WINDOW - 1) % WINDOW;
+    }
+
+    long idleSinceMs() {
+        return idleSinceMs;
+    }
+
+    void restartIdleTime() {
+        active = true;
+    }
+
+    /** Only without an open transaction. */
+    void pack(Packer out) {
+        out.put(coordinatorEpoch);
+        out.put(lastTimestamp);
+        out.put(active);
+        out.put(idleSinceMs);
+        out.put(contiguousSequences);
+        out.put(count);
+        out.put(next);
+        out.put(epoch);
+        for (int i = 0; i < count; i++) {
+            out.put(lastSequences[i]);
+            out.put(offsetDeltas[i]);
+            out.put(lastOffsets[i]);
+            out.put(timestamps[i]);
+        }
+    }
+
+    void unpack(Unpacker in) {
+        coordinatorEpoch = in.nextInt();
+        lastTimestamp = in.nextLong();
+        active = in.nextFlag();
+        idleSinceMs = in.nextLong();
+        contiguousSequences = in.nextLong();
+        count = in.nextInt();
+        next = in.nextInt();
+        epoch = (short) in.nextInt();
+        for (int i = 0; i < count; i++) {
+            lastSequences[i] = in.nextInt();
+            offsetDeltas[i] = in.nextInt();
+            lastOffsets[i] = in.nextLong();
+            timestamps[i] = in.nextLong();
+        }
     }
 }

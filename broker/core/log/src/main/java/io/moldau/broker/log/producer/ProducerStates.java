@@ -1,5 +1,7 @@
 package io.moldau.broker.log.producer;
 
+import io.moldau.broker.log.disk.Packer;
+import io.moldau.broker.log.disk.Unpacker;
 import io.moldau.broker.log.segment.AbortedTransaction;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
@@ -12,6 +14,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -260,6 +263,30 @@ public final class ProducerStates {
                     .filter(each -> !each.isInTransaction())
                     .findFirst()
                     .ifPresent(oldest -> producers.remove(oldest.producerId()));
+        }
+    }
+
+    /** Since when the producer that expires first is idle, on the monotonic clock; valid after {@link #expire}. */
+    public OptionalLong idleSinceMs() {
+        return producers.values().stream().mapToLong(ProducerEntry::idleSinceMs).min();
+    }
+
+    /** Forgets the idle times, which another process has measured on its own clock. */
+    public void restartIdleTimes() {
+        producers.values().forEach(ProducerEntry::restartIdleTime);
+    }
+
+    /** Unlike a snapshot, this keeps the idle times. Only while all transactions are decided and replicated. */
+    public void pack(Packer out) {
+        out.putAll(producers.values(), entry -> {
+            out.put(entry.producerId());
+            entry.pack(out);
+        });
+    }
+
+    public void unpack(Unpacker in) {
+        for (int left = in.nextInt(); left > 0; left--) {
+            entryOf(in.nextLong()).unpack(in);
         }
     }
 }

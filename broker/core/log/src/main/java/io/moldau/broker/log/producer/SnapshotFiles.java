@@ -3,6 +3,8 @@ package io.moldau.broker.log.producer;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.Disk.Access;
 import io.moldau.broker.log.disk.DiskFile;
+import io.moldau.broker.log.disk.Packer;
+import io.moldau.broker.log.disk.Unpacker;
 import io.moldau.broker.log.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -134,5 +136,13 @@ public final class SnapshotFiles {
 
     private String path(long offset) {
         return SegmentFiles.path(directory, offset, SegmentFiles.SNAPSHOT);
+    }
+
+    public void pack(Packer out) {
+        out.putAll(offsets, out::put);
+    }
+
+    public void unpack(Unpacker in) {
+        offsets.addAll(in.nextAll(in::nextLong));
     }
 }

@@ -3,6 +3,8 @@ package io.moldau.broker.log.segment;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.Disk.Access;
 import io.moldau.broker.log.disk.DiskFile;
+import io.moldau.broker.log.disk.Packer;
+import io.moldau.broker.log.disk.Unpacker;
 import io.moldau.protocol.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -70,12 +72,17 @@ public final class Segment {
     /** Like {@link #create}, in a directory that has no file of any segment. */
     public static Segment createFirst(Disk disk, String directory, long baseOffset, int indexMaxBytes, long nowMs)
             throws IOException {
+        Segment segment = withoutFiles(disk, directory, baseOffset, indexMaxBytes, nowMs);
+        segment.file();
+        return segment;
+    }
+
+    /** An empty, active segment whose files come with their first use. */
+    public static Segment withoutFiles(Disk disk, String directory, long baseOffset, int indexMaxBytes, long nowMs) {
         String stem = SegmentFiles.stem(directory, baseOffset);
         var indexes = SegmentIndexes.fresh(disk, stem, baseOffset, "", indexMaxBytes);
         var transactions = TransactionIndex.fresh(disk, stem, baseOffset, "");
-        var segment = new Segment(disk, directory, stem, baseOffset, indexes, transactions, nowMs);
-        segment.file();
-        return segment;
+        return new Segment(disk, directory, stem, baseOffset, indexes, transactions, nowMs);
     }
 
     /**
@@ -397,6 +404,27 @@ public final class Segment {
 
     DiskFile file() throws IOException {
         return file.file();
+    }
+
+    /** Writes all that the segment knows of its files, which must be closed. */
+    public void pack(Packer out) {
+        out.put(baseOffset);
+        out.put(endOffset);
+        out.put(sizeInBytes);
+        age.pack(out);
+        indexes.pack(out);
+        transactions.pack(out);
+    }
+
+    /** The segment that {@link #pack} has written. Reads no file. */
+    public static Segment unpack(Unpacker in, Disk disk, String directory, int indexMaxBytes) {
+        Segment segment = withoutFiles(disk, directory, in.nextLong(), indexMaxBytes, 0);
+        segment.endOffset = in.nextLong();
+        segment.sizeInBytes = in.nextInt();
+        segment.age.unpack(in);
+        segment.indexes.unpack(in);
+        segment.transactions.unpack(in);
+        return segment;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.moldau.broker.log.segment;
 
+import io.moldau.broker.log.disk.Packer;
+import io.moldau.broker.log.disk.Unpacker;
 import io.moldau.protocol.record.RecordBatch;
 import java.io.IOException;
 
@@ -8,7 +10,7 @@ import java.io.IOException;
  * segment.
  */
 final class SegmentAge {
-    private final long createdMs;
+    private long createdMs;
     private long lastAppendMs;
 
     /** The largest timestamp of the first batch, from which the age counts; -1 if it is unknown. */
@@ -53,5 +55,17 @@ final class SegmentAge {
     /** By the batches' timestamps if they have any, else by the broker's clock. */
     long ageMs(long batchTimestampMs, long nowMs) {
         return firstTimestamp >= 0 ? batchTimestampMs - firstTimestamp : nowMs - createdMs;
+    }
+
+    void pack(Packer out) {
+        out.put(createdMs);
+        out.put(lastAppendMs);
+        out.put(firstTimestamp);
+    }
+
+    void unpack(Unpacker in) {
+        createdMs = in.nextLong();
+        lastAppendMs = in.nextLong();
+        firstTimestamp = in.nextLong();
     }
 }

@@ -1,6 +1,8 @@
 package io.moldau.broker.log.segment;
 
 import io.moldau.broker.log.disk.Disk;
+import io.moldau.broker.log.disk.Packer;
+import io.moldau.broker.log.disk.Unpacker;
 import io.moldau.broker.log.index.OffsetIndex;
 import io.moldau.broker.log.index.TimeIndex;
 import io.moldau.protocol.record.LegacyMessage;
@@ -210,5 +212,25 @@ final class SegmentIndexes {
     void close() throws IOException {
         offsets.close();
         times.close();
+    }
+
+    void pack(Packer out) {
+        out.put(sealed);
+        out.put(bytesSinceEntry);
+        out.put(maxTimestamp);
+        out.put(maxTimestampOffset);
+        out.put(maxTimestampKnown);
+        offsets.pack(out);
+        times.pack(out);
+    }
+
+    void unpack(Unpacker in) {
+        sealed = in.nextFlag();
+        bytesSinceEntry = in.nextInt();
+        maxTimestamp = in.nextLong();
+        maxTimestampOffset = in.nextLong();
+        maxTimestampKnown = in.nextFlag();
+        offsets.unpack(in);
+        times.unpack(in);
     }
 }

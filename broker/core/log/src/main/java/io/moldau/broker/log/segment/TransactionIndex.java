@@ -2,6 +2,8 @@ package io.moldau.broker.log.segment;
 
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.Disk.Access;
+import io.moldau.broker.log.disk.Packer;
+import io.moldau.broker.log.disk.Unpacker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -283,5 +285,19 @@ public final class TransactionIndex {
     void close() {
         file.release();
         window = NO_WINDOW;
+    }
+
+    void pack(Packer out) {
+        out.put(entries);
+        out.put(complete);
+        out.put(unforced);
+        out.put(mayExist);
+    }
+
+    void unpack(Unpacker in) {
+        entries = in.nextInt();
+        complete = in.nextFlag();
+        unforced = in.nextFlag();
+        mayExist = in.nextFlag();
     }
 }

@@ -6,6 +6,7 @@ import io.moldau.broker.log.checkpoint.MetaProperties;
 import io.moldau.broker.log.checkpoint.MoveMarker;
 import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
 import io.moldau.broker.log.checkpoint.ShutdownMarker;
+import io.moldau.broker.log.checkpoint.UnusedLogs;
 import io.moldau.broker.log.checkpoint.WholeFile;
 import io.moldau.broker.log.checkpoint.WitnessFile;
 import io.moldau.broker.log.directory.ChunkFiles;
@@ -20,8 +21,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +54,9 @@ final class DirectoryRun {
     private final String bootId;
     private final List<TopicPartition> partitions;
     private final InterruptedMoves moves;
+
+    /** Those of the partitions that have no directory, until their logs exist. */
+    private Map<TopicPartition, UnusedLogs.Entry> unused = Map.of();
 
     /** Whether the directory was empty although others were in use: new, or its volume is not mounted. */
     private boolean mayBeUnmounted;
@@ -84,18 +90,24 @@ final class DirectoryRun {
             ShutdownMarker last = ShutdownMarker.read(disk);
             var dir = new LogDir(disk, onFailure);
             List<String> names = disk.list("");
-            List<TopicPartition> partitions = clear(dir, names);
+            Map<String, String> topics = new HashMap<>(); // so that the partitions of a topic share its name
+            Map<TopicPartition, UnusedLogs.Entry> unused = findUnusedLogs(dir, names, topics);
+            List<TopicPartition> partitions = clear(dir, names, topics);
+            partitions.addAll(unused.keySet());
             InterruptedMoves moves = InterruptedMoves.find(dir, names);
             if (!dir.lacksTransactions()) {
                 dir.markTransactionsIndexed();
             }
             if (last.endOfLastRun(bootId) == LastShutdown.CRASHED) {
+                RestingFile.delete(disk);
                 dir.markLostWrites();
             } else if (!dir.hasLostWrites()) {
                 ShutdownMarker.start(disk, bootId);
             }
             started = true;
-            return new DirectoryRun(dir, lock, last, bootId, partitions, moves, disk.exists(UNFILLED_NAME));
+            var run = new DirectoryRun(dir, lock, last, bootId, partitions, moves, disk.exists(UNFILLED_NAME));
+            run.unused = unused;
+            return run;
         } finally {
             if (!started) {
                 lock.close();
@@ -112,10 +124,40 @@ final class DirectoryRun {
         }
     }
 
+    private static TopicPartition shared(TopicPartition partition, Map<String, String> topics) {
+        return new TopicPartition(topics.computeIfAbsent(partition.topic(), first -> first), partition.partition());
+    }
+
+    /** A log counts as unused only if nothing shows a directory. The checkpoint takes over the others, and so misses the lost ones. */
+    private static Map<TopicPartition, UnusedLogs.Entry> findUnusedLogs(
+            LogDir dir, List<String> names, Map<String, String> topics) throws IOException {
+        Set<String> present = new HashSet<>(names);
+        List<UnusedLogs.Entry> kept = new ArrayList<>();
+        for (UnusedLogs.Entry entry : UnusedLogs.read(dir.disk())) {
+            TopicPartition partition = PartitionDirectory.parse(entry.directory());
+            if (partition == null
+                    || dir.highWatermarks().get(partition, -1) >= 0
+                    || dir.recoveryPoints().get(partition, -1) >= 0) {
+                continue;
+            }
+            if (entry.isUsed() || present.contains(entry.directory())) {
+                dir.highWatermarks().set(partition, 0);
+            } else {
+                kept.add(entry);
+            }
+        }
+        dir.highWatermarks().writeIfRegrouped();
+        Map<TopicPartition, UnusedLogs.Entry> unused = new LinkedHashMap<>();
+        for (UnusedLogs.Entry entry : dir.unusedLogs().begin(kept)) {
+            unused.put(shared(Objects.requireNonNull(PartitionDirectory.parse(entry.directory())), topics), entry);
+        }
+        return unused;
+    }
+
     /** Deletes the partition directories marked for deletion, and returns the others. */
-    private static List<TopicPartition> clear(LogDir dir, List<String> names) throws IOException {
+    private static List<TopicPartition> clear(LogDir dir, List<String> names, Map<String, String> topics)
+            throws IOException {
         var partitions = new ArrayList<TopicPartition>();
-        Map<String, String> topics = new HashMap<>(); // so that the partitions of a topic share its name
         noteVanishedLogs(dir, names);
         for (String name : names) {
             if (!dir.disk().isDirectory(name)) {
@@ -126,8 +168,7 @@ final class DirectoryRun {
                 LOG.info("Deleting {} in {}, left by an earlier run", name, dir);
                 deleteTree(dir.disk(), name);
             } else if (partition != null) {
-                partitions.add(new TopicPartition(
-                        topics.computeIfAbsent(partition.topic(), first -> first), partition.partition()));
+                partitions.add(shared(partition, topics));
             } else if (name.equals(ChunkFiles.DIRECTORY)) {
                 ChunkFiles.clear(dir.disk());
             } else if (name.endsWith("-stray")) {
@@ -200,9 +241,16 @@ final class DirectoryRun {
         return last.endOfLastRun(bootId);
     }
 
-    /** The partitions that have a directory here. */
+    /** The partitions that had a log here at the start. */
     List<TopicPartition> partitions() {
         return partitions;
+    }
+
+    /** Hands over the lines of the logs without a directory; once. */
+    Map<TopicPartition, UnusedLogs.Entry> takeUnused() {
+        var taken = unused;
+        unused = Map.of();
+        return taken;
     }
 
     InterruptedMoves moves() {
@@ -299,6 +347,7 @@ final class DirectoryRun {
             LogDirFailure failure = dir.failure();
             if (failure == null) {
                 dir.markTransactionsIndexed();
+                dir.unusedLogs().deleteIfVoid();
             }
             if (failure == null && mayBeUnmounted && !lacksLogs) {
                 dir.disk().delete(UNFILLED_NAME);

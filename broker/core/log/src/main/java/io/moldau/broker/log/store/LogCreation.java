@@ -2,6 +2,8 @@ package io.moldau.broker.log.store;
 
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.LogLoader;
+import io.moldau.broker.log.RestingLog;
+import io.moldau.broker.log.checkpoint.UnusedLogs;
 import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.config.TopicConfig;
@@ -11,12 +13,14 @@ import io.moldau.protocol.wire.Uuid;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.StringJoiner;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +49,7 @@ final class LogCreation {
             LogContext context,
             Uuid topicId,
             TopicConfig config,
+            boolean mayBeUnused,
             BiConsumer<@Nullable Log, @Nullable Throwable> done) {}
 
     /** The new log, or the error. */
@@ -60,8 +65,9 @@ final class LogCreation {
             LogContext context,
             Uuid topicId,
             TopicConfig topicConfig,
+            boolean mayBeUnused,
             BiConsumer<@Nullable Log, @Nullable Throwable> done) {
-        queue.add(new Request(context, topicId, topicConfig, done));
+        queue.add(new Request(context, topicId, topicConfig, mayBeUnused, done));
         startTasks();
     }
 
@@ -99,13 +105,58 @@ final class LogCreation {
 
     private static List<Outcome> create(List<Request> batch) {
         var loader = new LogLoader();
-        return batch.stream().map(request -> create(request, loader)).toList();
+        Map<String, Long> positions = new HashMap<>();
+        batch.stream()
+                .filter(LogCreation::mayBeUnused)
+                .collect(Collectors.groupingBy(
+                        request -> request.context().dir(), LinkedHashMap::new, Collectors.toList()))
+                .forEach((dir, requests) ->
+                        listAsUnused(dir, requests).forEach(log -> positions.put(log.directory(), log.position())));
+        return batch.stream()
+                .map(request -> create(request, positions.get(request.context().directory()), loader))
+                .toList();
     }
 
-    private static Outcome create(Request request, LogLoader loader) {
+    private static boolean mayBeUnused(Request request) {
+        return request.mayBeUnused()
+                && !request.topicId().equals(Uuid.ZERO)
+                && RestingLog.suits(request.context().partition().topic(), request.config());
+    }
+
+    private static List<UnusedLogs.Entry> listAsUnused(LogDir dir, List<Request> requests) {
+        try {
+            List<UnusedLogs.Entry> entries = new ArrayList<>();
+            for (Request request : requests) {
+                LogContext context = request.context();
+                if (!dir.disk().exists(context.directory())) {
+                    entries.add(new UnusedLogs.Entry(
+                            context.directory(),
+                            request.topicId(),
+                            context.clock().wallMs(),
+                            false,
+                            UnusedLogs.UNPLACED));
+                }
+            }
+            return entries.isEmpty() ? entries : dir.unusedLogs().add(entries);
+        } catch (IOException e) {
+            dir.fail("writing " + UnusedLogs.NAME, e);
+            return List.of();
+        }
+    }
+
+    /** @param position among the {@link UnusedLogs}; null if the log needs its directory now */
+    private static Outcome create(Request request, @Nullable Long position, LogLoader loader) {
         LogContext context = request.context();
         try {
-            return new Outcome(request, loader.create(context, request.topicId(), request.config()), null);
+            if (request.mayBeUnused()) {
+                context.dir().requireOnline();
+            }
+            return new Outcome(
+                    request,
+                    position == null
+                            ? loader.create(context, request.topicId(), request.config())
+                            : loader.unused(context, request.topicId(), position, request.config()),
+                    null);
         } catch (IOException e) {
             return new Outcome(request, null, context.dir().fail("creating " + context.partition(), e));
         } catch (RuntimeException e) {

@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
 final class LogDeletion {
     private static final Logger LOG = LoggerFactory.getLogger(LogDeletion.class);
     private static final int MAX_LOGS_PER_TASK = 100;
+    private static final String NO_DIRECTORY = "";
 
     private final LogServices services;
     private final Loop loop;
@@ -62,6 +63,12 @@ final class LogDeletion {
             Consumer<@Nullable Throwable> done) {
         dir.forget(partition);
         enqueue(partition, dir, PartitionDirectory.nameOf(partition), note, deleteDelayMs, done);
+    }
+
+    /** Like {@link #delete}, for an abandoned log without a directory. */
+    void deleteUnused(TopicPartition partition, LogDir dir, Consumer<@Nullable Throwable> done) {
+        queue.add(new Request(partition, dir, NO_DIRECTORY, null, NO_DIRECTORY, 0, done));
+        startTask();
     }
 
     /** Like {@link #delete}, for the copy of a move, which no reader has open. */
@@ -113,7 +120,7 @@ final class LogDeletion {
                             dir,
                             request.newName(),
                             request.note().reason());
-                } else if (error == null) {
+                } else if (error == null && !request.name().equals(NO_DIRECTORY)) {
                     LOG.info("{} in {} is deleted, its files in {} ms", request.name(), dir, request.deleteDelayMs());
                     loop.schedule(request.deleteDelayMs(), () -> deleteFiles(dir, request.newName()));
                 }
@@ -126,6 +133,9 @@ final class LogDeletion {
     private static int rename(LogDir dir, List<Request> batch) throws IOException {
         Disk disk = dir.disk();
         for (Request request : batch) {
+            if (request.name().equals(NO_DIRECTORY)) {
+                continue;
+            }
             // A move may end before it has created its future directory.
             if (PartitionDirectory.parseFuture(request.name()) == null || disk.exists(request.name())) {
                 disk.rename(request.name(), request.newName());

@@ -24,7 +24,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,7 +33,6 @@ import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,8 +57,7 @@ public final class LogStore {
     private final List<DirectoryRun> runs = new ArrayList<>();
     private final Map<TopicPartition, Log> logs = new HashMap<>();
 
-    /** The same logs, in lists that never change; null after a change. */
-    private @Nullable Map<Loop, List<Log>> byLoop;
+    private final StoreRest rest;
 
     /** The log directories that could not be opened at startup. */
     private final List<LogDir> unusable = new ArrayList<>();
@@ -104,10 +101,11 @@ public final class LogStore {
         this.loop = loop;
         this.loopOf = loopOf;
         this.onFailure = failure -> loop.execute(() -> onFailure.accept(failure));
+        this.rest = new StoreRest(logs, loop, this::loopOf, services.background());
         this.creation = new LogCreation(services.background(), loop);
         this.deletion = new LogDeletion(services, loop);
         this.moves = new StoreMoves(services, clock, loop, this::loopOf, placement, deletion);
-        this.periodicTasks = new PeriodicTasks(this, config, clock, loop, services.background());
+        this.periodicTasks = new PeriodicTasks(this, rest, config, clock, loop, services.background());
         this.cleaner = new StoreCleaner(this, config.cleaner(), clock, loop, services.heapBytes());
     }
 
@@ -133,7 +131,7 @@ public final class LogStore {
                 topicConfig,
                 onFailure,
                 progress -> openingProgress = progress);
-        opening.run(bootId, (report, error) -> {
+        opening.run(bootId, rest.isAllowed(), (report, error) -> {
             runs.addAll(opening.runs());
             unusable.addAll(opening.unusable());
             unopened.putAll(opening.unopened());
@@ -149,6 +147,8 @@ public final class LogStore {
                     (log, gone) -> dropDuplicate(log, opening, gone),
                     all -> removeMarkers(opening, () -> {
                         if (report != null) {
+                            rest.onResumed(opening.resumed());
+                            allowRest(rest.isAllowed());
                             continueMoves(opening);
                             periodicTasks.start();
                             cleaner.start();
@@ -288,9 +288,10 @@ public final class LogStore {
                 return;
             }
             var context = new LogContext(partition, dir, loopOf.apply(partition), services, clock);
-            Runnable create = () -> creation.create(context, topicId, topicConfig, (log, error) -> {
+            Runnable create = () -> creation.create(context, topicId, topicConfig, rest.isAllowed(), (log, error) -> {
                 if (log != null) {
                     add(log);
+                    rest.createDirectories(List.of(log));
                 } else {
                     placement.removed(dir);
                 }
@@ -416,7 +417,7 @@ public final class LogStore {
             return;
         }
         logs.remove(partition);
-        byLoop = null;
+        rest.onChange(partition);
         unopened.remove(partition);
         Consumer<@Nullable Throwable> deleted = error -> {
             if (log != null && error instanceof IOException) {
@@ -435,7 +436,12 @@ public final class LogStore {
 
     private void dispose(Log log, Disposal disposal, Consumer<@Nullable Throwable> done) {
         loopOf(log).execute(() -> {
-            StrayNote note = log.sizeInBytes() == 0 && !log.tier().hasRemoteRecords()
+            if (!log.hasDirectory()) {
+                log.abandon(() -> loop.execute(() -> deletion.deleteUnused(log.partition(), log.dir(), done)));
+                return;
+            }
+            StrayNote note = disposal.strayReason() == null
+                            || (log.sizeInBytes() == 0 && !log.tier().hasRemoteRecords())
                     ? null
                     : note(
                             log.partition(),
@@ -491,20 +497,21 @@ public final class LogStore {
         });
     }
 
-    /** Runs an action on every log, on the log's loop: one task per loop. */
+    /** Runs an action on every log that does not rest, on the log's loop: one task per loop. */
     public void forEachLog(Consumer<Log> action) {
         loop.assertOnLoop();
-        logsByLoop().forEach((owner, owned) -> owner.execute(() -> owned.forEach(action)));
+        rest.awakeByLoop()
+                .forEach((owner, owned) -> owner.execute(() -> stillAwake(owned).forEach(action)));
     }
 
-    /** Applies a function to every log, on the log's loop; {@code done} receives the results that are present. */
+    /** Applies a function to every such log, on the log's loop; {@code done} receives the results that are present. */
     <T> void collect(Function<Log, Optional<T>> function, Consumer<List<T>> done) {
         loop.assertOnLoop();
         Gather.<Map.Entry<Loop, List<Log>>, List<T>>each(
                 loop,
-                List.copyOf(logsByLoop().entrySet()),
+                List.copyOf(rest.awakeByLoop().entrySet()),
                 (owned, result) -> owned.getKey()
-                        .execute(() -> result.accept(owned.getValue().stream()
+                        .execute(() -> result.accept(stillAwake(owned.getValue())
                                 .map(function)
                                 .flatMap(Optional::stream)
                                 .toList())),
@@ -513,20 +520,25 @@ public final class LogStore {
 
     private void add(Log log) {
         logs.put(log.partition(), log);
-        byLoop = null;
+        rest.onAdded(log);
     }
 
-    private Map<Loop, List<Log>> logsByLoop() {
-        if (byLoop == null) {
-            byLoop = logs.values().stream()
-                    .collect(Collectors.groupingBy(this::loopOf, LinkedHashMap::new, Collectors.toList()));
-        }
-        return byLoop;
+    private static Stream<Log> stillAwake(List<Log> owned) {
+        return owned.stream().filter(log -> log.resting() == null);
     }
 
     /** The loop that owns a log. */
     Loop loopOf(Log log) {
         return loopOf.apply(log.partition());
+    }
+
+    /**
+     * Sets whether new logs do without a directory until their first record, and whether a start leaves logs at rest. If
+     * not, every log gets its directory soon, and at the latest with a clean stop.
+     */
+    public void allowRest(boolean isAllowed) {
+        rest.allow(isAllowed);
+        runs.forEach(run -> run.dir().deferEpochs(isAllowed));
     }
 
     /** Reconfigures the cleaner. */
@@ -574,7 +586,7 @@ public final class LogStore {
         loop.assertOnLoop();
         periodicTasks.stop();
         cleaner.stop();
-        moves.suspend(() -> closeLogs(done));
+        moves.suspend(() -> rest.stop(() -> closeLogs(done)));
     }
 
     private void closeLogs(Runnable done) {
@@ -582,13 +594,14 @@ public final class LogStore {
                 .filter(dir -> placement.isDrained(dir) && !unopened.containsValue(dir))
                 .map(LogDir::name)
                 .toList();
+        Collection<Log> all = logs();
         Consumer<DirectoryRun> end = run -> {
+            StoreRest.saveClosed(run.dir(), all);
             missing.end(run.dir(), drained);
             run.end();
         };
-        new StoreClosing(logs(), loop, this::loopOf, () -> forEachDirectory(end, done)).run();
+        new StoreClosing(all, rest.isAllowed(), loop, this::loopOf, () -> forEachDirectory(end, done)).run();
         logs.clear();
-        byLoop = null;
     }
 
     private void forEachDirectory(Consumer<DirectoryRun> action, Runnable done) {

@@ -16,6 +16,7 @@ final class PeriodicTasks {
     private static final long IDLE_FILES_MS = 60_000;
 
     private final LogStore store;
+    private final StoreRest rest;
     private final StorageConfig config;
     private final Clock clock;
     private final Loop loop;
@@ -23,8 +24,9 @@ final class PeriodicTasks {
     private boolean stopped;
     private boolean writingCheckpoints;
 
-    PeriodicTasks(LogStore store, StorageConfig config, Clock clock, Loop loop, Background background) {
+    PeriodicTasks(LogStore store, StoreRest rest, StorageConfig config, Clock clock, Loop loop, Background background) {
         this.store = store;
+        this.rest = rest;
         this.config = config;
         this.clock = clock;
         this.loop = loop;
@@ -35,6 +37,7 @@ final class PeriodicTasks {
         every(config.retentionCheckIntervalMs(), () -> {
             long nowMs = clock.wallMs();
             store.forEachLog(log -> log.deleteOldSegments(nowMs));
+            rest.wakeDue(nowMs);
         });
         // From then on a log with flush.ms has a timer of its own while it has unflushed records.
         store.forEachLog(Log::flushIfDue);
@@ -53,6 +56,7 @@ final class PeriodicTasks {
     /** Kafka has an interval for each checkpoint. The files are small, so the shortest interval serves them all. */
     private void checkpoint() {
         store.forEachLog(Log::checkpointHighWatermark);
+        rest.save(store.directories());
         if (writingCheckpoints) {
             return;
         }

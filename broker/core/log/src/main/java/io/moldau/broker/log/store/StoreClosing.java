@@ -19,15 +19,17 @@ final class StoreClosing {
     private final Function<Log, Loop> loopOf;
     private final Queue<Log> queue;
     private final Runnable done;
+    private final boolean mayRest;
 
     /** Logs that are not closed yet. */
     private int open;
 
-    StoreClosing(Collection<Log> logs, Loop loop, Function<Log, Loop> loopOf, Runnable done) {
+    StoreClosing(Collection<Log> logs, boolean mayRest, Loop loop, Function<Log, Loop> loopOf, Runnable done) {
         this.loop = loop;
         this.loopOf = loopOf;
         this.queue = new ArrayDeque<>(logs);
         this.done = done;
+        this.mayRest = mayRest;
         this.open = logs.size();
     }
 
@@ -43,7 +45,16 @@ final class StoreClosing {
     private void closeNext() {
         Log log = queue.poll();
         if (log != null) {
-            loopOf.apply(log).execute(() -> log.close(() -> loop.execute(this::closed)));
+            loopOf.apply(log).execute(() -> close(log, () -> loop.execute(this::closed)));
+        }
+    }
+
+    private void close(Log log, Runnable closed) {
+        if (mayRest) {
+            log.closeAndRest(closed);
+        } else {
+            log.createDirectory();
+            log.close(closed);
         }
     }
 

@@ -5,8 +5,10 @@ import io.moldau.broker.jobs.Cancellation;
 import io.moldau.broker.jobs.Job;
 import io.moldau.broker.jobs.JobKind;
 import io.moldau.broker.log.Log;
+import io.moldau.broker.log.LogFingerprint;
 import io.moldau.broker.log.LogLoader;
 import io.moldau.broker.log.checkpoint.ShutdownMarker;
+import io.moldau.broker.log.checkpoint.UnusedLogs;
 import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.directory.LogDirFailure;
@@ -28,6 +30,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -61,6 +64,13 @@ final class StoreOpening {
     private final List<Log> duplicates = new ArrayList<>();
     private MissingDirectories missing = MissingDirectories.NONE;
     private final Map<DirectoryRun, Attempt> attempts = new LinkedHashMap<>();
+
+    /** What spares the opening of a directory's logs; read only, once the directories are claimed. */
+    private record Shortcuts(Map<TopicPartition, UnusedLogs.Entry> unused, Map<String, RestingFile.Entry> resting) {}
+
+    private final Map<DirectoryRun, Shortcuts> shortcuts = new HashMap<>();
+    private final AtomicInteger resumed = new AtomicInteger();
+    private boolean mayRest;
 
     /** Loaders that still have logs to open. */
     private int busyLoaders;
@@ -123,7 +133,13 @@ final class StoreOpening {
 
     private record Claimed(List<DirectoryRun> runs, List<LogDir> unusable, MissingDirectories missing) {}
 
-    void run(String bootId, BiConsumer<@Nullable StoreReport, @Nullable Throwable> done) {
+    /** How many logs have come from a {@link RestingFile}. */
+    int resumed() {
+        return resumed.get();
+    }
+
+    void run(String bootId, boolean logsMayRest, BiConsumer<@Nullable StoreReport, @Nullable Throwable> done) {
+        mayRest = logsMayRest;
         services.background().run(() -> claim(bootId), loop, (claimed, error) -> {
             if (claimed == null) {
                 done.accept(null, error);
@@ -140,6 +156,7 @@ final class StoreOpening {
                 var waiting = new ConcurrentLinkedQueue<>(run.partitions());
                 for (int thread = 0; thread < threadsPerDirectory; thread++) {
                     openNext(run, waiting, new LogLoader(), () -> {
+                        shortcuts.clear();
                         endJob(job);
                         checkMarkedLogs(() -> done.accept(report(), null));
                     });
@@ -206,6 +223,13 @@ final class StoreOpening {
                 disks, claimed.runs().stream().map(DirectoryRun::dir).toList());
         if (!unlisted.isEmpty()) {
             claimed.runs().forEach(DirectoryRun::markLostWrites);
+        }
+        for (DirectoryRun run : claimed.runs()) {
+            shortcuts.put(
+                    run,
+                    new Shortcuts(
+                            run.takeUnused(),
+                            mayRest ? RestingFile.read(run.dir().disk()) : Map.of()));
         }
         return new Claimed(claimed.runs(), claimed.unusable(), unlisted);
     }
@@ -291,7 +315,33 @@ final class StoreOpening {
 
     private Log open(DirectoryRun run, TopicPartition partition, LogLoader loader) throws IOException {
         var context = new LogContext(partition, run.dir(), loopOf.apply(partition), services, clock);
-        return loader.open(context, topicConfig.apply(partition), run.endOfLastRun());
+        TopicConfig config = topicConfig.apply(partition);
+        Shortcuts known = Objects.requireNonNull(shortcuts.get(run));
+        UnusedLogs.Entry unused = known.unused().get(partition);
+        if (unused != null) {
+            return loader.unused(context, unused.topicId(), unused.position(), config);
+        }
+        RestingFile.Entry resting = known.resting().get(context.directory());
+        Log log = resting == null ? null : resume(context, config, resting, loader);
+        if (log == null) {
+            log = loader.open(context, config, run.endOfLastRun());
+            if (mayRest && !run.dir().shortLogs().contains(partition)) {
+                log.rest();
+            }
+        }
+        return log;
+    }
+
+    private @Nullable Log resume(LogContext context, TopicConfig config, RestingFile.Entry entry, LogLoader loader)
+            throws IOException {
+        Log log = entry.fingerprint() == LogFingerprint.of(context.disk(), context.directory())
+                ? loader.resume(context, config, entry.topicId(), entry.packed())
+                : null;
+        if (log != null && log.rest()) {
+            Objects.requireNonNull(log.resting()).noteFingerprint(entry.fingerprint());
+            resumed.incrementAndGet();
+        }
+        return log;
     }
 
     /**
@@ -368,6 +418,8 @@ final class StoreOpening {
                 && InterruptedMoves.covers(log, other)
                 && InterruptedMoves.covers(other, log)) {
             return isMarked(other);
+        } else if (log.hasDirectory() != other.hasDirectory()) {
+            return log.hasDirectory();
         } else if (log.endOffset() == 0 || other.endOffset() == 0) {
             return log.endOffset() > other.endOffset();
         } else if (log.topicId() != null

@@ -6,6 +6,7 @@ import io.moldau.broker.api.PermittingHandler;
 import io.moldau.broker.api.fetch.DownConversion.Converted;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;
+import io.moldau.broker.partition.FollowerCalls;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.ReadResult;
 import io.moldau.broker.partition.ReadResult.Throttle;
@@ -29,8 +30,10 @@ import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.wire.Uuid;
 import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -148,7 +151,10 @@ public final class FetchHandler implements PermittingHandler<FetchRequest, Boole
      * a loop on a leader with as many. A session on that loop waits and reads without changing threads.
      */
     private @Nullable Loop preferredLoop(FetchRequest body) {
-        if (body.sessionId() != FetchSessionEpoch.NO_SESSION
+        FollowerCalls.Listener listener = body.sessionId() == FetchSessionEpoch.NO_SESSION ? listener(body) : null;
+        if (listener != null && body.topics().isEmpty()) {
+            return partitions.callersOf(listener).get(0).loop();
+        } else if (body.sessionId() != FetchSessionEpoch.NO_SESSION
                 || BrokerRequests.replicaId(body) <= CONSUMER
                 || body.topics().isEmpty()) {
             return null;
@@ -161,6 +167,14 @@ public final class FetchHandler implements PermittingHandler<FetchRequest, Boole
                         .shardOf(new TopicPartition(
                                 topic, first.partitions().get(0).partition()))
                         .loop();
+    }
+
+    /** Null unless a follower asks for calls. */
+    private static FollowerCalls.@Nullable Listener listener(FetchRequest body) {
+        int replica = BrokerRequests.replicaId(body);
+        return replica > CONSUMER && body.listeningLoop() >= 0 && body.listeningLoop() < body.listeningLoops()
+                ? new FollowerCalls.Listener(replica, body.listeningLoop(), body.listeningLoops())
+                : null;
     }
 
     /** A fetch with a replica id moves the high watermark, so only a listener that brokers use accepts it. */
@@ -273,9 +287,11 @@ public final class FetchHandler implements PermittingHandler<FetchRequest, Boole
         // Followers set their own limit, replica.fetch.response.max.bytes.
         FetchLimits limits =
                 FetchLimits.of(body, ofReplica ? MAX_REPLICA_BYTES : Math.min(quotaBytes, network.maxFetchBytes()));
+        FollowerCalls.Listener listener = listener(body);
+        List<TopicPartition> calls = listener == null ? List.of() : new ArrayList<>(0);
         FetchOperation operation = new FetchOperation(
                 request.on(owner.loop()), session, reader, limits, request.quotas(), readThreads, results -> {
-                    if (isShortOf(limits, results.values())) {
+                    if (calls.isEmpty() && isShortOf(limits, results.values())) {
                         sessions.metrics()
                                 .increment(ofReplica ? FetchMetric.EXPIRED_FOLLOWERS : FetchMetric.EXPIRED_CONSUMERS);
                     }
@@ -284,11 +300,14 @@ public final class FetchHandler implements PermittingHandler<FetchRequest, Boole
                                 request,
                                 request.on(owner.loop()),
                                 results,
-                                messages -> respond(request, body, session, false, results, messages));
+                                messages -> respond(request, body, session, false, results, messages, calls));
                     } else {
-                        respond(request, body, session, plan.onlyChanged(), results, Map.of());
+                        respond(request, body, session, plan.onlyChanged(), results, Map.of(), calls);
                     }
                 });
+        if (listener != null) {
+            operation.listen(listener, calls);
+        }
         operation.start(partitions, topicNames::get, isBroker ? Access.UNRESTRICTED : request.access());
         request.loop().run(() -> {
             request.parked();
@@ -349,11 +368,12 @@ public final class FetchHandler implements PermittingHandler<FetchRequest, Boole
             FetchSession session,
             boolean onlyChanged,
             Map<FetchTarget, ReadResult> results,
-            Map<FetchTarget, Records> messages) {
+            Map<FetchTarget, Records> messages,
+            List<TopicPartition> calls) {
         count(results, session.isOfReplica());
         var shape = new FetchResponses.Shape(
                 request.header().apiVersion(), onlyChanged, body.isolationLevel() == READ_COMMITTED, hints(request));
-        FetchResponse response = FetchResponses.of(session, shape, results, messages);
+        FetchResponse response = FetchResponses.of(session, shape, results, messages, calls);
         request.respond(response, () -> FetchResponses.release(response));
     }
 

@@ -1,10 +1,12 @@
 package io.moldau.broker.api.fetch;
 
+import io.moldau.broker.partition.FollowerCalls;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.ReadResult;
 import io.moldau.broker.partition.Reader;
 import io.moldau.broker.quota.RequestQuotas;
 import io.moldau.broker.security.acl.Access;
+import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.wire.Uuid;
@@ -48,6 +50,9 @@ final class FetchOperation {
 
     /** The latest result of every partition that has been read. */
     private final Map<FetchTarget, ReadResult> results = new LinkedHashMap<>();
+
+    private FollowerCalls.@Nullable Listener listener;
+    private List<TopicPartition> calls = List.of();
 
     private List<ShardFetch> shardFetches = List.of();
     private State state = State.READING;
@@ -99,8 +104,18 @@ final class FetchOperation {
      */
     void start(Partitions partitions, Function<Uuid, @Nullable String> topicNames, Access access) {
         shardFetches = session.begin(this, sessionLoop, partitions, topicNames, access, results);
-        mayWait = limits.mayWait() && !session.targets().isEmpty();
+        mayWait = limits.mayWait() && (!session.targets().isEmpty() || listener != null);
         read();
+    }
+
+    /** Makes a follower's fetch add the calls for it to a list, and answer when there is one; before {@link #start}. */
+    void listen(FollowerCalls.Listener follower, List<TopicPartition> into) {
+        listener = follower;
+        calls = into;
+    }
+
+    FollowerCalls.@Nullable Listener listener() {
+        return listener;
     }
 
     Reader reader() {
@@ -166,6 +181,10 @@ final class FetchOperation {
             } finally {
                 quotas.endWork(started);
             }
+            if (listener != null) {
+                shardFetch.takeCalls(listener, calls);
+                watched = true;
+            }
             boolean waits = mayWait && bytes < limits.minBytes();
             if (waits || session.isKept()) {
                 shardFetch.watch(reader, results, waits);
@@ -187,7 +206,7 @@ final class FetchOperation {
             loaded = false;
             session.visitFirst(passedOver);
             readAgain();
-        } else if (!mayWait || bytes >= limits.minBytes() || mustAnswerEarly()) {
+        } else if (!mayWait || bytes >= limits.minBytes() || !calls.isEmpty() || mustAnswerEarly()) {
             answer();
         } else if (changedMeanwhile) {
             readAgain();

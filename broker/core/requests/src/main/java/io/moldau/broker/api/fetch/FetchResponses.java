@@ -18,6 +18,7 @@ import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -87,7 +88,8 @@ final class FetchResponses {
             FetchSession session,
             Shape shape,
             Map<FetchTarget, ReadResult> results,
-            Map<FetchTarget, Records> messages) {
+            Map<FetchTarget, Records> messages,
+            List<TopicPartition> calls) {
         List<FetchableTopicResponse> responses = new ArrayList<>();
         Map<Topic, List<PartitionData>> open = new HashMap<>();
         results.forEach((target, result) -> {
@@ -110,9 +112,19 @@ final class FetchResponses {
         return FetchResponse.builder()
                 .sessionId(session.id())
                 .responses(responses)
+                .calls(calls.isEmpty() ? List.of() : byTopic(calls))
                 .nodeEndpoints(
                         shape.hints().nodes(node -> new NodeEndpoint(node.id(), node.host(), node.port(), node.rack())))
                 .build();
+    }
+
+    private static List<FetchResponse.CalledTopic> byTopic(List<TopicPartition> calls) {
+        Map<String, List<Integer>> topics = new LinkedHashMap<>();
+        calls.forEach(id ->
+                topics.computeIfAbsent(id.topic(), first -> new ArrayList<>()).add(id.partition()));
+        return topics.entrySet().stream()
+                .map(topic -> new FetchResponse.CalledTopic(topic.getKey(), topic.getValue()))
+                .toList();
     }
 
     /** Releases the segment files of a response that is not sent, except those whose records were written. */

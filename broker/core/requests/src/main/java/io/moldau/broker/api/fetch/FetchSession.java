@@ -1,5 +1,6 @@
 package io.moldau.broker.api.fetch;
 
+import io.moldau.broker.partition.FollowerCalls;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.ReadResult;
@@ -201,6 +202,12 @@ final class FetchSession {
             } else {
                 target.moveToShard(fetchOf(partitions.shardOf(partition)));
             }
+        }
+        FollowerCalls.Listener listener = begun.listener();
+        if (listener != null) {
+            // A follower that has rested for a moment has ignored the last response.
+            unsettled.forEach(FetchTarget::forgetSent);
+            partitions.callersOf(listener).forEach(this::fetchOf);
         }
         unsettled.clear();
         return shardFetches;

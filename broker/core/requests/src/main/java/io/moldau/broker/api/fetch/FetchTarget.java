@@ -194,4 +194,9 @@ final class FetchTarget {
         sentOrderedStartOffset = fetched.orderedStartOffset();
         sentError = fetched.isError();
     }
+
+    /** Makes the next response name this partition. */
+    void forgetSent() {
+        sentHighWatermark = NEVER_SENT;
+    }
 }

@@ -2,6 +2,7 @@ package io.moldau.broker.api.fetch;
 
 import io.moldau.broker.partition.FetchWaiter;
 import io.moldau.broker.partition.FetchWaiters;
+import io.moldau.broker.partition.FollowerCalls;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.ReadRequest;
@@ -19,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The partitions of a fetch session that live in one shard, and which of them have changed. Owned by the shard's loop.
@@ -42,6 +44,14 @@ final class ShardFetch {
 
     private final Set<FetchTarget> dirty = new LinkedHashSet<>();
     private final Map<FetchTarget, Watch> watches = new HashMap<>();
+
+    /** The calls that the session waits for, or null. */
+    private @Nullable FetchWaiters awaitedCalls;
+
+    private final FetchWaiter onCall = () -> {
+        awaitedCalls = null;
+        wakeFetch();
+    };
 
     /** Whether a fetch waits for the next change. */
     private boolean awaited;
@@ -143,6 +153,22 @@ final class ShardFetch {
         });
     }
 
+    /** Adds the leaders' calls for a follower to a list, and watches for more. */
+    void takeCalls(FollowerCalls.Listener listener, List<TopicPartition> into) {
+        shard.calls().take(listener, into);
+        if (awaitedCalls == null) {
+            awaitedCalls = shard.calls().waiters(listener.brokerId());
+            awaitedCalls.add(onCall);
+        }
+    }
+
+    private void wakeFetch() {
+        if (awaited) {
+            awaited = false;
+            onChange.run();
+        }
+    }
+
     private void forget(FetchTarget target) {
         dirty.remove(target);
         Watch watch = watches.remove(target);
@@ -155,6 +181,9 @@ final class ShardFetch {
     void end() {
         watches.values().forEach(Watch::end);
         watches.clear();
+        if (awaitedCalls != null) {
+            awaitedCalls.remove(onCall);
+        }
     }
 
     /** The registration of a target with its partition. */
@@ -178,10 +207,7 @@ final class ShardFetch {
         public void wake() {
             watches.remove(target);
             dirty.add(target);
-            if (awaited) {
-                awaited = false;
-                onChange.run();
-            }
+            wakeFetch();
         }
 
         void end() {

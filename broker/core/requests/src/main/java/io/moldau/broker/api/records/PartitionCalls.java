@@ -134,7 +134,8 @@ public final class PartitionCalls<I, O> {
         }
         long started = request.quotas().startWork();
         try {
-            return work.apply(shard.require(call.partition()), call.input());
+            Partition partition = shard.require(call.partition());
+            return partition.visit(() -> work.apply(partition, call.input()));
         } catch (RuntimeException e) {
             return failure.apply(call.input(), request.errorOf(e));
         } finally {

@@ -108,7 +108,11 @@ class FetchPlanTest {
             all.put(target, results[all.size()]);
         }
         return FetchResponses.of(
-                sessionOf(plan), new FetchResponses.Shape(12, plan.onlyChanged(), false, NO_HINTS), all, Map.of());
+                sessionOf(plan),
+                new FetchResponses.Shape(12, plan.onlyChanged(), false, NO_HINTS),
+                all,
+                Map.of(),
+                List.of());
     }
 
     @Test

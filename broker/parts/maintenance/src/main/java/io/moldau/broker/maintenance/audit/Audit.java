@@ -10,6 +10,7 @@ import io.moldau.broker.log.LogIntegrity.Sealed;
 import io.moldau.broker.log.clean.CleanerThrottle;
 import io.moldau.broker.log.recovery.SegmentRecovery;
 import io.moldau.broker.log.segment.OffsetRange;
+import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.protocol.api.TopicPartition;
@@ -105,7 +106,13 @@ final class Audit {
         for (Partition partition : shard.partitions()) {
             Log log = partition.log();
             OffsetRange offsets = plan.offsets().apply(log);
-            if (offsets != null
+            if (partition.isResting()) {
+                // It has no known damage, and wakes in its turn.
+                if (offsets != null && log.segmentCount() > 1) {
+                    List<Integer> sizes = log.describeSegments(Segment::sizeInBytes);
+                    targets.add(new Target(log, offsets, log.sizeInBytes() - sizes.get(sizes.size() - 1)));
+                }
+            } else if (offsets != null
                     && (log.segmentCount() > 1
                             || ReplicaAudit.usesBucket(log)
                             || log.integrity().quarantine().toAudit() != null)) {
@@ -132,11 +139,13 @@ final class Audit {
         run.owner.execute(() -> run.start(rules));
     }
 
+    private Loop ownerOf(Target target) {
+        return ports.partitions().shardOf(target.log().partition()).loop();
+    }
+
     private void end() {
         // After a cancellation, damaged replicas must stay in the queue.
-        waiting.keySet()
-                .forEach(target ->
-                        target.log().integrity().context().loop().execute(() -> auditor.review(target.log())));
+        waiting.keySet().forEach(target -> ownerOf(target).execute(() -> auditor.review(target.log())));
         waiting.clear();
         covered.clear();
         if (report.unresolved() == 0) {
@@ -158,15 +167,17 @@ final class Audit {
             this.target = target;
             this.task = task;
             this.attempt = task.start(ports.brokerId());
-            this.owner = target.log().integrity().context().loop();
+            this.owner = ownerOf(target);
         }
 
         void start(SegmentRecovery rules) {
+            Runnable unpin = target.log().pin();
             var steps = new AuditSteps(
                     target.log(), List.of(), auditor.peersOn(owner), ports.threads(), plan.throttle(), () -> cancelled);
             var unused = new ReplicaAudit(steps, auditor.repairThrottle(), rules, plan.acceptsLoss(), this)
                     .run(target.offsets())
                     .whenComplete((audited, error) -> {
+                        unpin.run();
                         auditor.review(target.log());
                         loop.execute(() -> {
                             if (error != null) {

@@ -172,8 +172,9 @@ public final class Auditor {
 
     /** Queues a replica if it needs an audit, and dequeues it otherwise. On the partition's loop. */
     void review(Log log) {
-        boolean needsAudit =
-                log.integrity().quarantine().toAudit() != null && log.dir().isOnline();
+        boolean needsAudit = log.resting() == null
+                && log.integrity().quarantine().toAudit() != null
+                && log.dir().isOnline();
         loop.execute(() -> repairs.update(log.partition(), needsAudit));
     }
 

@@ -6,6 +6,7 @@ import io.moldau.broker.log.checkpoint.MetaProperties;
 import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
 import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
 import io.moldau.broker.log.checkpoint.TierFile;
+import io.moldau.broker.log.checkpoint.UnusedLogs;
 import io.moldau.broker.log.checkpoint.WitnessFile;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.DiskFile;
@@ -15,6 +16,7 @@ import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.log.segment.CorruptSegmentException;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.controller.store.raft.QuorumImage;
+import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.BrokerInventory;
 import io.moldau.protocol.message.BrokerInventory.InventoryLevel;
 import io.moldau.protocol.message.BrokerInventory.InventoryLog;
@@ -67,6 +69,7 @@ public final class Inventories {
             found.identify(disk);
             found.readWitness(disk);
             found.readLogs(disk);
+            found.readUnusedLogs(disk);
         }
         if (found.brokerId < 0) {
             throw new RecoveryException("neither broker.id nor a " + MetaProperties.NAME + " in log.dirs names the"
@@ -181,6 +184,17 @@ public final class Inventories {
                     log.highestEpoch(),
                     log.bytes(),
                     InternalTopics.contains(topic) ? firstOwner(disk, directory) : null));
+        }
+    }
+
+    private void readUnusedLogs(Disk disk) throws IOException {
+        OffsetCheckpoint used = OffsetCheckpoint.load(disk, OffsetCheckpoint.HIGH_WATERMARKS);
+        for (UnusedLogs.Entry log : UnusedLogs.read(disk)) {
+            TopicPartition id = LogSummary.partitionOf(log.directory());
+            if (id != null && !log.isUsed() && used.get(id, -1) < 0 && !disk.exists(log.directory())) {
+                logs.add(new InventoryLog(
+                        id.topic(), id.partition(), log.topicId(), false, false, log.createdMs(), 0, -1, -1, 0, null));
+            }
         }
     }
 

@@ -140,6 +140,7 @@ public final class Strays {
             Log log = partition.log();
             String reason = partition.role() instanceof Role.Unassigned ? whyNoReplica(log, image) : null;
             if (reason != null && log.dir().isOnline()) {
+                log.createDirectory(); // an operator names a stray by its directory
                 found.add(inPlace(log, reason));
             }
         }
