@@ -55,6 +55,7 @@ final class DeletionsPage {
             "MoveMarker",
             "QuarantineFile",
             "QuorumLog",
+            "RestingFile",
             "SegmentDraft",
             "ShutdownMarker",
             "SnapshotFiles",
@@ -62,6 +63,7 @@ final class DeletionsPage {
             "StrayAlias",
             "TierFile",
             "TransactionIndex",
+            "UnusedLogs",
             "UnwrittenMark",
             "WholeFile");
 
