@@ -473,6 +473,10 @@ final class DisasterSimulation extends Run {
                         () -> isInSync.getAsBoolean() && world.replicas().endOffset(partition) != Long.MAX_VALUE)) {
             ownContestedBucket();
             leadWithoutDeletedObjects();
+            if (!Objects.equals(lastTopicId, world.store().topicId(TOPIC)) && !holdsWithin(LIMIT_MS, isInSync)) {
+                // No follower can copy a log whose first records went with the deleted topic.
+                world.operator().deleteRecords(partition, world.replicas().localStartOffset(partition));
+            }
         }
         await(isInSync, partition + " has a leader, and its replicas are in sync");
     }

@@ -50,6 +50,14 @@ final class ReplicaView {
                         .orElse(0L));
     }
 
+    /** Where the segments of a partition's leader begin; 0 without a leader. */
+    long localStartOffset(TopicPartition id) {
+        return world.timeline()
+                .observe(() -> latestLeader(id)
+                        .map(leader -> leader.log().localStartOffset())
+                        .orElse(0L));
+    }
+
     /** Whether a broker leads a partition, and no other broker does in a later epoch. */
     boolean isLatestLeader(int broker, TopicPartition id) {
         return world.timeline().observe(() -> {
