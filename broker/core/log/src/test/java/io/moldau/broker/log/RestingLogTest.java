@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.log.checkpoint.EpochStart;
 import io.moldau.broker.log.checkpoint.UnusedLogs;
 import io.moldau.broker.log.segment.OffsetRange;
+import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.record.ControlRecord;
 import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
@@ -211,5 +212,40 @@ class RestingLogTest {
                 .filteredOn(path -> path.contains("-stray/"))
                 .map(disk::bytes)
                 .containsExactly(new byte[] {1, 2, 3});
+    }
+
+    @Test
+    void aStartNeedsNoRoomForASecondList() throws IOException {
+        fixture.log(new TopicPartition("topic", 1));
+        fixture.log();
+        fixture.close();
+        var kept = UnusedLogs.read(disk).stream().skip(1).toList();
+        disk.limitSpace(0);
+
+        new UnusedLogs(disk).begin(kept);
+
+        assertThat(disk.bytes(UnusedLogs.NAME)).asString(StandardCharsets.UTF_8).isEqualTo(UNUSED_SAMPLE);
+        assertThat(disk.paths()).doesNotContain(UnusedLogs.NAME + ".tmp");
+    }
+
+    @Test
+    void aStopRemovesACacheThatDoesNotFit() {
+        rest(written());
+        disk.fail(SimDisk.Operation.WRITE, CACHE);
+
+        fixture.close();
+
+        assertThat(disk.paths()).doesNotContain(CACHE + ".tmp");
+    }
+
+    @Test
+    void aRestKeepsTheBatchesOfARaisedProducerEpoch() {
+        Log log = written();
+        fixture.append(log, Batches.of(1, 2_000, 7, 1, 0), 1);
+        assertThat(rest(log)).isTrue();
+
+        assertThat(fixture.append(log, Batches.of(1, 2_000, 7, 1, 0), 1).baseOffset())
+                .as("a retry")
+                .isEqualTo(9);
     }
 }

@@ -2,6 +2,7 @@ package io.moldau.broker.log.checkpoint;
 
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.DiskFile;
+import io.moldau.broker.log.disk.DiskFullException;
 import io.moldau.protocol.wire.Uuid;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -124,9 +125,23 @@ public final class UnusedLogs {
         if (lines.isEmpty()) {
             deleteIfVoid();
         } else {
-            WholeFile.replaceText(disk, NAME, lines);
+            replace(lines);
         }
         return placed;
+    }
+
+    /** On a full disk in place: the list only shrinks, and a line that a crash tears stands for no record. */
+    private void replace(List<String> lines) throws IOException {
+        try {
+            WholeFile.replaceText(disk, NAME, lines);
+        } catch (DiskFullException e) {
+            disk.delete(NAME + WholeFile.TEMPORARY);
+            try (DiskFile file = disk.open(NAME, Disk.Access.WRITE)) {
+                file.write(StandardCharsets.UTF_8.encode(String.join("", lines)), 0);
+                file.truncate(size.get());
+                file.force();
+            }
+        }
     }
 
     /** Lists new logs in one write, without forcing it; returns them with their positions, or none if the file is full. */

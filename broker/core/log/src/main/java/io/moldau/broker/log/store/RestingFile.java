@@ -96,6 +96,16 @@ final class RestingFile {
             disk.rename(NAME + WholeFile.TEMPORARY, NAME);
         } catch (IOException e) {
             LOG.warn("cannot write {} in {}, so the next start opens more logs: {}", NAME, dir, e.toString());
+            discardDraft(disk);
+        }
+    }
+
+    /** It may have taken the last free bytes, which the checkpoints need. */
+    private static void discardDraft(Disk disk) {
+        try {
+            disk.delete(NAME + WholeFile.TEMPORARY);
+        } catch (IOException e) {
+            LOG.warn("cannot delete the draft of {} in {}: {}", NAME, disk.name(), e.toString());
         }
     }
 
