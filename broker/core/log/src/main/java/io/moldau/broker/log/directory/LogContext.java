@@ -21,12 +21,16 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Where the log of a partition lives, which loop owns it, and how many of its background tasks are running. All parts
  * of one log share it. The tasks are counted on the owner's loop.
  */
 public final class LogContext {
+    private static final Logger LOG = LoggerFactory.getLogger(LogContext.class);
+
     private final TopicPartition partition;
     private volatile LogDir dir;
     private final Disk disk = new FollowingDisk(this);
@@ -131,7 +135,13 @@ public final class LogContext {
         String directory = directory();
         if (disk.exists(directory)) {
             // An operator has put it there, and the first append would overwrite its records.
-            disk.rename(directory, PartitionDirectory.strayName(partition, services.random()));
+            String stray = PartitionDirectory.strayName(partition, services.random());
+            disk.rename(directory, stray);
+            LOG.warn(
+                    "{} in {} is set aside as {}: it came after the start. See moldau log strays",
+                    directory,
+                    dir,
+                    stray);
         }
         disk.createDirectory(directory);
         noteName();
