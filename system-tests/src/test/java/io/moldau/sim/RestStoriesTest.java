@@ -73,6 +73,7 @@ class RestStoriesTest {
     private void awaitRest() {
         world.runFor(10_000);
         assertThat(replicas())
+                .isNotEmpty()
                 .hasSize(count
                         * (int) world.brokers().stream()
                                 .filter(SimNode::isRunning)
@@ -303,6 +304,36 @@ class RestStoriesTest {
 
         assertThat(world.broker(1).alarms().raised()).isEmpty();
         write(6, LIMIT_MS);
+    }
+
+    @Test
+    void aStartNeedsNoRoomForASecondListOfUnusedLogs() {
+        start(1, 200, Map.of());
+        SimNode node = world.broker(1);
+        stop(node);
+        node.disk().limitSpace(6_000);
+
+        node.start();
+
+        awaitRest();
+        node.disk().limitSpace(1L << 40);
+        write(1, LIMIT_MS);
+        stop(node);
+        node.disk().limitSpace(6_000);
+        node.start();
+        awaitRest();
+        assertThat(replicas()).hasSize(200);
+        assertThat(logsOf(node)).containsExactly("orders-0");
+    }
+
+    @Test
+    void theLongestIdleTimeKeepsUsedReplicasAwake() {
+        start(3, 1, Map.of("moldau.partition.rest.ms", Long.toString(Long.MAX_VALUE)));
+
+        write(1, LIMIT_MS);
+        world.runFor(10_000);
+
+        assertThat(replicas()).noneMatch(Partition::isResting);
     }
 
     /** No checkpoint lists the log yet. */

@@ -6,6 +6,7 @@ import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.MetaProperties;
 import io.moldau.broker.log.checkpoint.QuarantineFile;
 import io.moldau.broker.log.checkpoint.TierFile;
+import io.moldau.broker.log.checkpoint.UnusedLogs;
 import io.moldau.broker.log.directory.PartitionDirectory;
 import io.moldau.broker.log.file.FileDisk;
 import io.moldau.broker.maintenance.stray.StrayAlarm;
@@ -83,10 +84,12 @@ record DiskChecks(Subject subject, Report report) {
             return;
         }
         Set<TopicPartition> logs = new TreeSet<>();
+        Set<TopicPartition> withoutDirectory = new TreeSet<>();
         for (Path directory : subject.file().directories()) {
             try {
                 if (Files.isDirectory(directory)) {
                     examine(directory, logs);
+                    withoutDirectory.addAll(unusedLogs(directory));
                 } else {
                     absent(directory);
                 }
@@ -99,6 +102,7 @@ record DiskChecks(Subject subject, Report report) {
                         "run preflight as the broker's user; if you did, repair the directory");
             }
         }
+        logs.addAll(withoutDirectory);
         LiveCluster cluster = subject.cluster();
         if (cluster != null) {
             compare(cluster, logs);
@@ -142,6 +146,13 @@ record DiskChecks(Subject subject, Report report) {
         access(directory, entries);
         space(directory, own.size());
         names(directory, names);
+    }
+
+    private static List<TopicPartition> unusedLogs(Path directory) throws IOException {
+        return UnusedLogs.read(FileDisk.scratch(directory)).stream()
+                .filter(log -> !log.isUsed())
+                .flatMap(log -> Stream.ofNullable(PartitionDirectory.parse(log.directory())))
+                .toList();
     }
 
     private static List<Path> list(Path directory) throws IOException {

@@ -15,6 +15,8 @@ import io.moldau.admin.Probe;
 import io.moldau.admin.QueryAdmin;
 import io.moldau.admin.TopicDescription;
 import io.moldau.admin.TopicDescription.PartitionDescription;
+import io.moldau.broker.log.checkpoint.UnusedLogs;
+import io.moldau.broker.log.file.FileDisk;
 import io.moldau.broker.relations.Row;
 import io.moldau.cli.FakeConsole;
 import io.moldau.config.BrokerConfig;
@@ -384,6 +386,18 @@ class PreflightTest {
         Files.writeString(data.resolve("meta.properties"), "broker.id=7", APPEND);
 
         assertOnlyObstacle("broker_id", "broker 7");
+    }
+
+    @Test
+    void anUnusedLogIsNotMissing() throws IOException {
+        Files.move(data.resolve("orders-0"), home.resolve("elsewhere"));
+        new UnusedLogs(FileDisk.scratch(data))
+                .begin(List.of(new UnusedLogs.Entry("orders-0", new Uuid(1, 2), 0, false, UnusedLogs.UNPLACED)));
+        FakeConsole console = new FakeConsole();
+
+        run(console);
+
+        assertThat(console.out()).contains("can replace broker 1");
     }
 
     @Test

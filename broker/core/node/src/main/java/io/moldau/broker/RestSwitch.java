@@ -18,6 +18,9 @@ import java.util.List;
 final class RestSwitch {
     private static final int LEVEL = 2;
 
+    /** Can be added to a time without an overflow. */
+    private static final long MAX_IDLE_MS = Long.MAX_VALUE / 2;
+
     private final BrokerContext broker;
     private final FeatureLevels features;
     private final LogStore logs;
@@ -46,7 +49,7 @@ final class RestSwitch {
         if (isOn != (level >= LEVEL)) {
             isOn = !isOn;
             logs.allowRest(isOn);
-            long idleMs = broker.config().settings().getLong("moldau.partition.rest.ms");
+            long idleMs = Math.min(broker.config().settings().getLong("moldau.partition.rest.ms"), MAX_IDLE_MS);
             partitions.allowRest(isOn ? new RestRules(idleMs, this::isInSync) : null);
         }
     }

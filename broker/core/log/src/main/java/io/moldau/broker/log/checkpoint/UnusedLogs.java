@@ -2,7 +2,6 @@ package io.moldau.broker.log.checkpoint;
 
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.DiskFile;
-import io.moldau.broker.log.disk.DiskFullException;
 import io.moldau.protocol.wire.Uuid;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -130,12 +129,11 @@ public final class UnusedLogs {
         return placed;
     }
 
-    /** On a full disk in place: the list only shrinks, and a line that a crash tears stands for no record. */
+    /** On a nearly full disk in place: the list only shrinks, and a line that a crash tears stands for no record. */
     private void replace(List<String> lines) throws IOException {
-        try {
+        if (disk.usableBytes() >= 2 * size.get()) {
             WholeFile.replaceText(disk, NAME, lines);
-        } catch (DiskFullException e) {
-            disk.delete(NAME + WholeFile.TEMPORARY);
+        } else {
             try (DiskFile file = disk.open(NAME, Disk.Access.WRITE)) {
                 file.write(StandardCharsets.UTF_8.encode(String.join("", lines)), 0);
                 file.truncate(size.get());
