@@ -50,7 +50,7 @@ class NodeCodecsTest {
                 .isEqualTo(
                         "{\"version\":5,\"host\":\"h\",\"port\":9092,\"endpoints\":[\"PLAINTEXT://h:9092\"],"
                                 + "\"listener_security_protocol_map\":{\"PLAINTEXT\":\"PLAINTEXT\"},\"rack\":\"dc1\","
-                                + "\"jmx_port\":9999,\"timestamp\":\"1700000000000\",\"features\":{},\"moldau_group_version\":1,\"moldau_share_version\":1,\"moldau_partition_version\":1,\"moldau_transaction_version\":2}");
+                                + "\"jmx_port\":9999,\"timestamp\":\"1700000000000\",\"features\":{},\"moldau_group_version\":1,\"moldau_share_version\":1,\"moldau_partition_version\":2,\"moldau_transaction_version\":2}");
         assertThat(BrokerNode.decode(3, stored(text(node.encode()))))
                 .isEqualTo(new BrokerRegistration(3, 77, List.of(PLAIN), "dc1", false, true));
         assertThat(BrokerNode.coordinatesTransactions(stored(text(node.encode()))))
@@ -67,7 +67,7 @@ class NodeCodecsTest {
                 .isEqualTo(
                         "{\"version\":5,\"host\":null,\"port\":-1,\"endpoints\":[\"INTERNAL://[::1]:9093\"],"
                                 + "\"listener_security_protocol_map\":{\"INTERNAL\":\"SASL_SSL\"},"
-                                + "\"jmx_port\":-1,\"timestamp\":\"5\",\"features\":{},\"moldau_group_version\":1,\"moldau_share_version\":1,\"moldau_partition_version\":1,\"moldau_transaction_version\":2}");
+                                + "\"jmx_port\":-1,\"timestamp\":\"5\",\"features\":{},\"moldau_group_version\":1,\"moldau_share_version\":1,\"moldau_partition_version\":2,\"moldau_transaction_version\":2}");
         assertThat(BrokerNode.decode(3, stored(text(node.encode()))))
                 .isEqualTo(new BrokerRegistration(3, 77, List.of(tls), null, false, true));
     }

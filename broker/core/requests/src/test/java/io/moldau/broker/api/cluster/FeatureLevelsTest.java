@@ -122,7 +122,7 @@ class FeatureLevelsTest {
         Endpoint endpoint = new Endpoint(OneBroker.LISTENER, SecurityProtocol.PLAINTEXT, "h" + id, 9092);
         String registration = new String(new BrokerNode(List.of(endpoint), null, -1, 0).encode(), UTF_8);
         String field =
-                ",\"moldau_group_version\":1,\"moldau_share_version\":1,\"moldau_partition_version\":1,\"moldau_transaction_version\":2";
+                ",\"moldau_group_version\":1,\"moldau_share_version\":1,\"moldau_partition_version\":2,\"moldau_transaction_version\":2";
         assertThat(registration).contains(field);
         commit(StoreOp.create(
                 StorePaths.broker(id), (isKafka ? registration.replace(field, "") : registration).getBytes(UTF_8)));
