@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Logs what a stored decision changed, with one line for each partition that has another leader or ISR, so that a
- * failover can be followed with grep.
+ * failover can be followed with grep. A death that is one fact gets a single line if it changes very many.
  */
 final class StateChangeLog {
 

@@ -109,7 +109,7 @@ public final class Log {
 
     /**
      * Closes the files and packs the state, unless the log has work to do. It forgets the listeners of its parts, and
-     * nobody may use a part that it has returned before. The thread that has opened the log may call this too.
+     * callers must drop the parts that they hold. The thread that has opened the log may call this too.
      *
      * @return whether the log rests now
      */

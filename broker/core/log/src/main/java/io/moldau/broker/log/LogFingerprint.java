@@ -49,7 +49,7 @@ public final class LogFingerprint {
     }
 
     /**
-     * The same, if the directory has just the files of these segments and snapshots. Somebody may have changed it beside
+     * The same, if the directory has just the files of these segments and snapshots. An operator may have changed it beside
      * the running broker, and only the {@link LogLoader} can judge that.
      */
     static long ofMatching(Disk disk, String directory, List<Segment> segments, List<Long> snapshots) {

@@ -14,7 +14,7 @@ import java.util.List;
  * A log at rest: all of its {@link LogState} in about a hundred bytes, from which it wakes without reading a file. Its
  * high watermark and last stable offset equal its end. Any thread.
  *
- * <p>The bytes are also stored, for the next start. Whoever changes a {@code pack} method must raise {@link #VERSION}.
+ * <p>The bytes are also stored, for the next start. A change of a {@code pack} method needs a higher {@link #VERSION}.
  */
 public final class RestingLog {
     public static final int VERSION = 1;

@@ -335,7 +335,7 @@ final class LeaderState {
         }
     }
 
-    /** Takes the ISR for complete without a fetch; only while the high watermark is at the end of the log. */
+    /** Counts the ISR as caught up without a fetch; only while the high watermark is at the end of the log. */
     void presumeInSync() {
         Assert.atMost(log.endOffset(), log.highWatermark(), log.partition(), "only replicated records need no fetch");
         checksEnded = true;

@@ -128,7 +128,7 @@ final class DirectoryRun {
         return new TopicPartition(topics.computeIfAbsent(partition.topic(), first -> first), partition.partition());
     }
 
-    /** A log counts as unused only if nothing shows a directory. The checkpoint takes over the others, and so misses the lost ones. */
+    /** A log counts as unused only if nothing shows a directory. The checkpoint lists the others, which reveals a lost one. */
     private static Map<TopicPartition, UnusedLogs.Entry> findUnusedLogs(
             LogDir dir, List<String> names, Map<String, String> topics) throws IOException {
         Set<String> present = new HashSet<>(names);
